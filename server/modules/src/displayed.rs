@@ -7,6 +7,7 @@
 use std::sync::Arc;
 
 use meerkat_router::Router;
+use meerkat_router::deferred_writes::is_receipt_or_marker;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
 use meerkat_router::hooks::{MaybeReady, OnSent, RoutedStanza, Verdict};
 use meerkat_router::session::OverlapKind;
@@ -62,6 +63,9 @@ impl OnSent for Displayed {
         );
         let mut request = Request::new(&self.0, account.jid.clone(), Some(account.clone()), router);
         let session = routed.session().cloned();
+        if session.is_some() && is_receipt_or_marker(&routed.stanza) {
+            request.deferral = router.deferred_writes().defer(account.jid.as_str());
+        }
         let sender = session.clone();
         let publish = Box::pin(async move {
             // Ignore failure: the message matters more than the mark, which the next one replaces.

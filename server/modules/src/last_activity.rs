@@ -237,7 +237,7 @@ impl OnSession for LastActivity {
         }
     }
 
-    fn on_ended<'a>(
+    fn after_end<'a>(
         &'a self,
         session: &'a Arc<Session>,
         router: &'a Arc<Router>,
@@ -263,6 +263,8 @@ impl OnSession for LastActivity {
             if is_hidden {
                 last_logout::hide(owner, time, router).await?;
             }
+            let writes = router.deferred_writes();
+            writes.until_due(writes.defer(session.jid.as_str())).await;
             router
                 .store()
                 .write(Write::SetLastLogout {

@@ -7,7 +7,8 @@ use std::time::Duration;
 use ahash::HashSet;
 use cluster::SessionId;
 use meerkat_base::time::Millis;
-use meerkat_storage::{AccountNumber, MessageId, StoreError, StoredMessage};
+use meerkat_storage::{AccountNumber, MessageId, StoreError, StoredMessage, request_time};
+use tokio::time::Instant;
 use xmpp_core::{BareJid, Element, Stanza, date, ns};
 
 use crate::peers::{PeerMessage, PeerReply, PeerRequest};
@@ -84,7 +85,7 @@ impl Router {
         if !session.begin_backlog() {
             return;
         }
-        self.spawn_backlog_reader(session);
+        self.spawn_backlog_reader(session, None);
     }
 
     /// Completes the `Session::begin_backlog` that keeps live messages from overtaking offline ones
@@ -92,16 +93,22 @@ impl Router {
     /// session is sent the backlog; any other is released.
     pub fn read_or_release_backlog(self: &Arc<Self>, session: &Arc<Session>, is_first: bool) {
         if is_first || !session.end_backlog() {
-            self.spawn_backlog_reader(session);
+            // A message that is saved after the change of presence finds the session in the table.
+            self.spawn_backlog_reader(session, request_time::current());
         }
     }
 
-    fn spawn_backlog_reader(self: &Arc<Self>, session: &Arc<Session>) {
+    fn spawn_backlog_reader(
+        self: &Arc<Self>,
+        session: &Arc<Session>,
+        mut requested: Option<Instant>,
+    ) {
         let router = self.clone();
         let session = session.clone();
         session.clone().spawn_part("offline queue", async move {
             loop {
-                let Err(error) = router.read_backlog(&session).await else {
+                let pass = request_time::scope(requested.take(), router.read_backlog(&session));
+                let Err(error) = pass.await else {
                     if session.end_backlog() {
                         return;
                     }

@@ -177,6 +177,7 @@ impl Router {
             is_set,
             query,
             session,
+            deferral: routed.deferral,
             after_reply: behind,
         };
         let result = hook.answer(&iq, self).get().await;

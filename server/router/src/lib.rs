@@ -24,6 +24,7 @@ pub mod backlog;
 mod before_login;
 mod block_visibility;
 mod commit;
+pub mod deferred_writes;
 mod deliver;
 mod domains;
 pub mod forwarded;
@@ -70,6 +71,7 @@ use access::AccessState;
 use account_cache::Accounts;
 use account_changes::AccountChanges;
 use commit::PendingStanza;
+use deferred_writes::DeferredWrites;
 pub use domains::{Domain, Domains, Save};
 use federation::{Federation, Routes};
 use hooks::registry::ModuleRegistry;
@@ -139,6 +141,7 @@ pub struct Router {
     committing: tokio::sync::Mutex<()>,
     /// Whether the node has verified that it uses the cluster's database, or does not need to.
     is_database_agreed: watch::Sender<bool>,
+    deferred_writes: DeferredWrites,
     jobs: JobRunner,
 }
 
@@ -218,6 +221,7 @@ impl Router {
             commits,
             committing: Default::default(),
             is_database_agreed: watch::Sender::new(true),
+            deferred_writes: DeferredWrites::default(),
             jobs: JobRunner::default(),
         });
         router.accounts.set_peers(PeerInvalidation::of(&router));
@@ -226,6 +230,7 @@ impl Router {
         router.spawn_error_storage();
         access::handle_verification(&router);
         let contact = router.jobs.job("cluster contact").at_start();
+        let contact = contact.every(access::CONTACT_INTERVAL);
         contact.spawn(&router, access::check_contact);
         let logins = router.jobs.job("incomplete logins");
         let logins = logins.on(&router.incomplete_logins.added);

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use cluster::{AccountSessions, Entry, NodeId};
+use futures_util::future::join_all;
 use smallvec::SmallVec;
 use xmpp_core::{BareJid, Jid, Stanza, Type};
 
@@ -13,8 +14,8 @@ use crate::peers::{PEER_REQUEST_TIMEOUT, PeerReply, PeerRequest};
 use crate::presence_broadcast::denies;
 use crate::session::{Delivery, PutResult, Session};
 
-/// Contacts per request for presence from another node.
-const CONTACTS_PER_REQUEST: usize = 64;
+/// The number of contacts whose presence is requested from the other nodes at the same time.
+const CONTACTS_AT_ONCE: usize = 64;
 
 type ContactsByNode = SmallVec<[(NodeId, Vec<BareJid>); 2]>;
 
@@ -120,22 +121,29 @@ impl Router {
         asked: &ContactsByNode,
         viewer: &Session,
     ) -> Option<bool> {
+        let mut requests = (asked.iter())
+            .flat_map(|(node, all)| all.chunks(CONTACTS_AT_ONCE).map(|part| (*node, part)))
+            .collect::<Vec<_>>()
+            .into_iter()
+            .peekable();
         let mut may_have_moved = false;
-        for (node, contacts) in asked {
-            for contacts in contacts.chunks(CONTACTS_PER_REQUEST) {
-                // The presence stanzas arrive on the link before the reply, and fit into half a
-                // mailbox.
-                if viewer.until_room().await == PutResult::Gone {
-                    return None;
-                }
+        while requests.peek().is_some() {
+            // The presence stanzas arrive on the link before the reply, and fit into half a mailbox.
+            if viewer.until_room().await == PutResult::Gone {
+                return None;
+            }
+            let (mut replies, mut room) = (Vec::new(), CONTACTS_AT_ONCE);
+            while let Some((node, contacts)) = requests.next_if(|(_, part)| part.len() <= room) {
+                room -= contacts.len();
                 let ask = PeerRequest::ShowContacts {
                     viewer: viewer.id,
                     jid: viewer.jid.clone(),
                     contacts: contacts.to_vec(),
                 };
-                let reply = self.peers().request_from(*node, ask, PEER_REQUEST_TIMEOUT);
-                may_have_moved |= matches!(reply.await, Some(PeerReply::MayBeAt(_)));
+                replies.push(self.peers().request_from(node, ask, PEER_REQUEST_TIMEOUT));
             }
+            let has_moved = |reply| matches!(reply, Some(PeerReply::MayBeAt(_)));
+            may_have_moved |= join_all(replies).await.into_iter().any(has_moved);
         }
         Some(may_have_moved)
     }

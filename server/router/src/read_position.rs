@@ -25,6 +25,7 @@ impl Router {
         let mut routed = self.begin(stanza, Sender::Session(session.clone()));
         routed.overlaps = true;
         let (router, account) = (self.clone(), session.jid.bare());
+        routed.deferral = self.deferred_writes.defer(account.as_str());
         let route = Box::pin(async move {
             let received_at = routed.received_at;
             router.sent(routed, &account).await;

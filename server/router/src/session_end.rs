@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use cluster::{ClusterError, Entry, Presence, SessionId};
+use meerkat_config::Conflict;
 use meerkat_storage::Owner;
 use xmpp_core::{BareJid, Jid, Kind, Stanza, StanzaError, Type, ns};
 
@@ -32,7 +33,11 @@ impl Router {
         for (_, hook) in &self.modules().session {
             hook.on_ending(session, self).get().await;
         }
-        let closed = self.cluster.close(&session.jid, session.id).await;
+        let closed = if left.is_empty() && self.may_stay_in_table(session, end) {
+            self.cluster.close_deferred(&session.jid, session.id).await
+        } else {
+            self.cluster.close(&session.jid, session.id).await
+        };
         for (_, hook) in &self.modules().session {
             hook.on_ended(session, self).get().await;
         }
@@ -52,6 +57,9 @@ impl Router {
             if !delivery.copy && !delivery.is_acknowledged() {
                 self.save_or_bounce(&session.jid.bare(), &delivery).await;
             }
+        }
+        for (_, hook) in &self.modules().session {
+            hook.after_end(session, self).get().await;
         }
         // Until here, a stopping node must find the session and wait for it.
         self.sessions.remove(session.id);
@@ -73,6 +81,16 @@ impl Router {
             Some(next) => self.send_backlog_to(next),
             None => self.call_offline_hooks(&saved),
         }
+    }
+
+    /// Returns whether the entry of an ended session may outlive it briefly, because no one waits for
+    /// its removal, and it keeps out no login (delivery: deferred-writes).
+    fn may_stay_in_table(&self, session: &Session, end: End) -> bool {
+        let config = self.routes.config();
+        matches!(end, End::Closed | End::Lost)
+            && config.c2s.conflict == Conflict::Replace
+            && config.limits.sessions_per_account > 1
+            && self.cluster.find(&session.jid.bare()).len() == 1
     }
 
     /// Waits until the stanzas in the commit queue have been handled, including the messages that

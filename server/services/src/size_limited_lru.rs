@@ -8,10 +8,11 @@ use lru::LruCache;
 /// The memory that an entry needs besides its value's content.
 const ENTRY_BYTES: usize = 192;
 
-/// An LRU cache whose total size is limited to `BYTES`.
+/// An LRU cache whose total size is limited to `BYTES`, plus any that [`SizeLimitedLru::allow`] adds.
 pub struct SizeLimitedLru<K, V, const BYTES: usize> {
     entries: LruCache<K, (V, usize), RandomState>,
     bytes: usize,
+    additional_bytes: usize,
 }
 
 impl<K: Hash + Eq, V, const BYTES: usize> Default for SizeLimitedLru<K, V, BYTES> {
@@ -19,11 +20,17 @@ impl<K: Hash + Eq, V, const BYTES: usize> Default for SizeLimitedLru<K, V, BYTES
         SizeLimitedLru {
             entries: LruCache::unbounded_with_hasher(RandomState::new()),
             bytes: 0,
+            additional_bytes: 0,
         }
     }
 }
 
 impl<K: Hash + Eq, V: Clone, const BYTES: usize> SizeLimitedLru<K, V, BYTES> {
+    /// Sets the size by which later insertions may exceed `BYTES`.
+    pub fn allow(&mut self, additional_bytes: usize) {
+        self.additional_bytes = additional_bytes;
+    }
+
     /// Returns a copy of a value.
     pub fn get(&mut self, key: &K) -> Option<V> {
         self.get_mut(key).cloned()
@@ -41,7 +48,7 @@ impl<K: Hash + Eq, V: Clone, const BYTES: usize> SizeLimitedLru<K, V, BYTES> {
             .entries
             .put(key, (value, bytes + ENTRY_BYTES))
             .map_or(0, |(_, replaced)| replaced);
-        while self.bytes > BYTES
+        while self.bytes > BYTES + self.additional_bytes
             && let Some((_, (_, evicted))) = self.entries.pop_lru()
         {
             self.bytes -= evicted;

@@ -152,6 +152,11 @@ async fn measure(servers: &Servers) -> [Vec<(usize, usize)>; 4] {
         .await;
     let subscribe = "<subscribe node='news' jid='juliet@localhost/on2'/>";
     balcony.pubsub("pubsub.localhost", subscribe).await;
+    // A last item would also be invalidated on every node that may have cached it.
+    let never = "<field var='pubsub#send_last_published_item'><value>never</value></field>";
+    let form = format!("<x xmlns='{}' type='submit'>{never}</x>", ns::DATA_FORMS);
+    let create = format!("<create node='mood'/><configure>{form}</configure>");
+    romeo.pubsub("romeo@localhost", &create).await;
     let personal = count(servers, romeo.publish_mood("glad")).await;
     let service = count(servers, romeo.publish("pubsub.localhost", "news", "feast")).await;
     let room = room_on(servers, 1, "muclight");
@@ -367,7 +372,9 @@ async fn node_is_skipped_while_it_has_no_recipient_and_serves_nothing_stale_afte
     let detaching = count(&servers, romeo.say_in(&room, "second")).await;
     assert_eq!(detaching, [(2, 1)]);
     assert_eq!(count(&servers, romeo.say_in(&room, "third")).await, []);
-    assert_eq!(count(&servers, romeo.publish_mood("sad")).await, []);
+    // No event is sent. The nodes with a lease get an invalidation, and confirm it.
+    let invalidating = count(&servers, romeo.publish_mood("sad")).await;
+    assert_eq!(invalidating, [(0, 2), (1, 2), (2, 2)]);
     let mut juliet = User::log_in(&servers, 2, "juliet").await;
     romeo.say_in(&room, "fourth").await;
     assert_eq!(juliet.received().await, ["sad", "fourth"]);

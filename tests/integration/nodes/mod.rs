@@ -3,6 +3,7 @@
 //! twice to one session, and each sender's messages stay in order.
 
 mod concurrent_resumption;
+mod deferred_writes;
 mod delayed_presence;
 mod delayed_rooms;
 mod disconnects;

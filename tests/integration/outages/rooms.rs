@@ -70,7 +70,7 @@ async fn the_cached_page_forgets_a_message_that_a_failover_has_lost() {
     post(&mut romeo, "unreplicated").await;
     wait_until!(
         TIMEOUT,
-        live.node.router.is_only_writer_since(Instant::now()),
+        live.node.router.is_exact_since(Instant::now()),
         "the node caches no pages"
     );
     assert!(newest_page(&mut romeo).await.contains(">unreplicated<"));

@@ -15,7 +15,7 @@ use meerkat_router::session::Session;
 use meerkat_router::{RETRY_MAX_AGE, Router, retry_fingerprint};
 use meerkat_services::size_limited_lru::SizeLimitedLru;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
-use meerkat_storage::{AccountNumber, MessageId, StoreError, StoredMessage};
+use meerkat_storage::{AccountNumber, MessageId, StoreError, StoredMessage, request_time};
 use parking_lot::Mutex;
 use tokio::time::{Instant, sleep};
 use xmpp_core::Stanza;
@@ -105,7 +105,10 @@ impl Recent {
         router: &Router,
     ) -> Result<(), StoreError> {
         let deadline = Instant::now() + READ_TIMEOUT;
-        while let Err(error) = self.read(session.account, router).await {
+        // The reads need no barrier besides the one for the saves in flight.
+        let now = || Some(Instant::now());
+        while let Err(error) = request_time::scope(now(), self.read(session.account, router)).await
+        {
             if !session.inbound.is_managed() || Instant::now() >= deadline {
                 return Err(error);
             }

@@ -8,7 +8,7 @@ use meerkat_base::future::Fut;
 use meerkat_router::hooks::{
     IqResult, MaybeReady, OnAccountRemoval, OnRooms, OnSent, RoutedStanza, Sender, Verdict,
 };
-use meerkat_router::session::Delivery;
+use meerkat_router::session::{Delivery, Session};
 use meerkat_router::{Handled, Router, Undecided};
 use meerkat_services::archive::{self, ArchiveSource, RoomView};
 use meerkat_storage::StoreFut;
@@ -33,6 +33,15 @@ pub(super) const PRESENCE_BYTES: usize = 8 << 10;
 impl OnRooms for Rooms {
     fn on_stanza<'a>(&'a self, routed: RoutedStanza, router: &'a Arc<Router>) -> Fut<'a, Handled> {
         Box::pin(self.handle_stanza(routed, router))
+    }
+
+    fn hurry(&self, room: &BareJid, session: &Session, router: &Arc<Router>) {
+        // A marker for a room on another server waits in the commit queue.
+        if !session.inbound.is_in_lane(0) {
+            // This request has no effect, but follows the markers on their way to the room.
+            let request = Request::new(OccupantSession::of(session), Action::Load, router);
+            self.submit(room, request, Waiter::Discard, router);
+        }
     }
 
     fn on_peer_message(&self, from: NodeId, message: &[u8], router: &Arc<Router>) {
@@ -288,12 +297,23 @@ impl Rooms {
                     .await
             }
         };
+        let version = match outcome {
+            Ok(Reply::VersionedArchive { version, .. }) => Some(version),
+            _ => None,
+        };
         match outcome {
             Ok(Reply::Relay { from, to }) => self.relay(routed, from, to, router).await,
-            Ok(Reply::Archive {
-                room: number,
-                sees_real_jids,
-            }) => {
+            Ok(
+                Reply::Archive {
+                    room: number,
+                    sees_real_jids,
+                }
+                | Reply::VersionedArchive {
+                    room: number,
+                    sees_real_jids,
+                    ..
+                },
+            ) => {
                 let mut reader = requester.bare();
                 if !sees_real_jids && has_with_field(&query) {
                     // The filter for the reader's own messages would identify those of a deleted
@@ -310,6 +330,7 @@ impl Rooms {
                 let blocked = BlockedAuthors::of(account, &requester, sees_real_jids);
                 let view = RoomView {
                     pages: self.pages.clone(),
+                    version,
                     reader,
                     sees_real_jids,
                     strip: log::strip,

@@ -25,7 +25,7 @@ use super::replica::Replica;
 use super::wire::Action;
 use super::{IDLE_TIMEOUT, Rooms};
 
-const WATCH_INTERVAL: Duration = Duration::from_millis(100);
+const WATCH_INTERVAL: Duration = Duration::from_millis(200);
 /// No node joins a server whose store is not shared, and each wake-up costs as much as a message.
 const STANDALONE_INTERVAL: Duration = Duration::from_secs(2);
 /// Time that rooms get to notify their occupants of a shutdown.
@@ -46,6 +46,7 @@ pub fn watch_cluster(rooms: &Arc<Rooms>, router: &Arc<Router>) {
     let job = router
         .jobs()
         .job("room placement")
+        .every(WATCH_INTERVAL)
         .on(&rooms.cluster_changed);
     job.at_start().spawn(router, move |router| {
         last_leader_contact = last_leader_contact.min(Instant::now());
@@ -74,7 +75,10 @@ pub fn watch_cluster(rooms: &Arc<Rooms>, router: &Arc<Router>) {
             last_leader_contact.elapsed() > node_timeout,
             Ordering::Relaxed,
         );
-        std::future::ready(Ok(NextStep::After(pause)))
+        std::future::ready(Ok(match pause {
+            WATCH_INTERVAL => NextStep::Regular,
+            pause => NextStep::After(pause),
+        }))
     });
 }
 

@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use meerkat_base::time::Millis;
 use meerkat_router::Router;
+use meerkat_services::archive::ArchiveVersion;
 use meerkat_storage::idempotency::NewKey;
 use meerkat_storage::{AccountNumber, Fence, MessageId};
 use serde::{Deserialize, Serialize};
@@ -221,6 +222,13 @@ pub enum Reply {
     Resumed(#[serde(with = "shared")] Arc<Occupant>),
     /// The reply to [`Action::Unapproved`] if its stanza would have these effects.
     NeedsApproval(Effects),
+    /// Like [`Reply::Archive`], with the version that a cached page must have. Requires cluster
+    /// version 7.
+    VersionedArchive {
+        room: AccountNumber,
+        sees_real_jids: bool,
+        version: ArchiveVersion,
+    },
 }
 
 impl Effects {

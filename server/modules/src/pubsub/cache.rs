@@ -1,6 +1,6 @@
 //! The PubSub caches of one cluster node. Cached PubSub nodes and subscribers are validated by
-//! version. An account's last items are invalidated by their events. In a cluster, only the
-//! nodes with a session of the account receive all of those, so only they cache its last items.
+//! version. An account's last items are invalidated by their events, which only the cluster nodes with
+//! a session of the account always receive. A publisher also invalidates them on those with a lease.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use ahash::HashMap;
 use meerkat_router::Router;
+use meerkat_router::account_cache::AccountStamp;
 use meerkat_services::size_limited_lru::SizeLimitedLru;
 use meerkat_storage::StoreError;
 use meerkat_storage::pubsub::{PubsubItem, SMALL_ITEM_BYTES};
@@ -21,8 +22,10 @@ use super::node::{Node, SUBSCRIBED};
 /// Maximum age of cached last items if other cluster nodes can write, so that a lost event causes
 /// only temporary staleness.
 const LIFETIME: Duration = Duration::from_secs(60);
-/// How long a write can still be committed after its request has ended.
-const SETTLING: Duration = Duration::from_secs(120);
+/// The size by which the last items may grow for each session: those of one account with four items.
+const BYTES_PER_SESSION: usize = 13 << 10;
+/// Maximum number of viewers that are remembered for an account.
+const VIEWERS: usize = 64;
 /// Maximum number of last items in one read for several accounts.
 const ROWS: usize = 4_096;
 /// Number of hash buckets of JIDs for which invalidations are tracked separately.
@@ -49,15 +52,22 @@ pub struct Cache {
 
 #[derive(Default)]
 struct LastByAccount {
-    /// Holds about 10,000 accounts with four items each.
     items: SizeLimitedLru<BareJid, CachedItems, { 128 << 20 }>,
-    /// Until this time, a write of this cluster node may be committed without an invalidation.
-    settled: Option<Instant>,
     /// Counts invalidations, so that the result of a read that began before one is not cached after
     /// it.
     events: u64,
     last_event: HashMap<u64, u64>,
     cleared: u64,
+}
+
+/// How far cached last items can be trusted.
+#[derive(Clone, Copy)]
+pub enum Freshness {
+    /// They equal the stored ones.
+    Exact,
+    /// They may be sent if this cluster node gets the account's events.
+    Recent,
+    Old,
 }
 
 #[derive(Clone)]
@@ -66,6 +76,9 @@ struct CachedItems {
     read: Instant,
     /// Whether the account's vCard has been checked for a photo to convert.
     is_vcard_checked: bool,
+    /// Clients from which the account did not hide at this stamp. The accounts of other cluster
+    /// nodes' users are usually not cached.
+    viewers: Option<(AccountStamp, Vec<Jid>)>,
 }
 
 impl Cache {
@@ -115,23 +128,32 @@ impl Cache {
         Ok(all)
     }
 
-    /// Returns an account's cached last items, and whether they are fresh enough to be sent.
-    pub fn last_items(&self, account: &BareJid, router: &Arc<Router>) -> Option<(LastItems, bool)> {
-        let (CachedItems { items, read, .. }, settled) = {
-            let mut last = self.last.lock();
-            (last.items.get(account)?, last.settled)
-        };
-        let is_fresh = read.elapsed() < LIFETIME
+    /// Returns an account's cached last items.
+    pub fn last_items(
+        &self,
+        account: &BareJid,
+        router: &Arc<Router>,
+    ) -> Option<(LastItems, Freshness)> {
+        let (items, read) =
+            (self.last.lock().items.get_mut(account)).map(|it| (it.items.clone(), it.read))?;
+        let freshness = if router.is_exact_since(read) {
+            Freshness::Exact
+        } else if read.elapsed() < LIFETIME
             || (!router.store().is_shared() && router.peers().is_alone())
-            || (settled < Some(read) && router.is_only_writer_since(read));
-        Some((items, is_fresh))
+        {
+            Freshness::Recent
+        } else {
+            Freshness::Old
+        };
+        Some((items, freshness))
     }
 
-    /// Returns whether the account's vCard needs no conversion. Only another writer can store a
+    /// Returns whether the account's vCard needs no conversion. Only an earlier release can store a
     /// photo without converting it.
     pub fn is_vcard_checked(&self, account: &BareJid, router: &Router) -> bool {
-        let cached = self.last.lock().items.get(account);
-        cached.is_some_and(|it| it.is_vcard_checked && router.is_only_writer_since(it.read))
+        let mut last = self.last.lock();
+        let cached = last.items.get_mut(account);
+        cached.is_some_and(|it| it.is_vcard_checked && router.is_exact_since(it.read))
     }
 
     pub fn record_vcard_check(&self, account: &BareJid) {
@@ -140,8 +162,39 @@ impl Cache {
         }
     }
 
-    pub fn record_unsettled_commit(&self) {
-        self.last.lock().settled = Some(Instant::now() + SETTLING);
+    /// Returns true only if the account shares its presence with the viewer, and does not block it.
+    pub fn is_shown_to(&self, account: &BareJid, viewer: &Jid, router: &Router) -> bool {
+        let mut last = self.last.lock();
+        let known = last
+            .items
+            .get_mut(account)
+            .and_then(|it| it.viewers.as_ref());
+        known.is_some_and(|(stamp, viewers)| {
+            viewers.contains(viewer) && router.is_account_unchanged(account, *stamp)
+        })
+    }
+
+    /// Records the result of a read that began at `stamp`, for [`Cache::is_shown_to`].
+    pub fn record_viewer(
+        &self,
+        account: &BareJid,
+        viewer: &Jid,
+        stamp: AccountStamp,
+        router: &Router,
+    ) {
+        let mut last = self.last.lock();
+        let Some(cached) = last.items.get_mut(account) else {
+            return;
+        };
+        let is_current = |(earlier, viewers): &(AccountStamp, Vec<Jid>)| {
+            viewers.len() < VIEWERS && router.is_account_unchanged(account, *earlier)
+        };
+        // An earlier stamp may be newer than this one.
+        if router.is_account_unchanged(account, stamp) {
+            let known = cached.viewers.take().filter(is_current);
+            let (_, viewers) = cached.viewers.insert(known.unwrap_or((stamp, Vec::new())));
+            viewers.push(viewer.clone());
+        }
     }
 
     /// Reads the last items of a prefix of `accounts`: as many accounts as fit in one read, and at
@@ -176,7 +229,9 @@ impl Cache {
             *bytes += 2 * (node.estimated_size() + item.payload.len());
             items.insert(node.at.name.clone(), LastItem { node, item, notice });
         }
+        let sessions = router.local_sessions().len();
         let mut last = self.last.lock();
+        last.items.allow(sessions * BYTES_PER_SESSION);
         let remember = |account: &BareJid| {
             let (items, bytes) = found
                 .remove(account)
@@ -190,6 +245,7 @@ impl Cache {
                     items: items.clone(),
                     read,
                     is_vcard_checked: false,
+                    viewers: None,
                 };
                 last.items.put(account.clone(), cached, bytes);
             }

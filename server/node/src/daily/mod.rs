@@ -106,8 +106,9 @@ impl Node {
         if job != Job::Partitions {
             return self.expire_all(turn, &config, now).await;
         }
-        let _deletion = self.rooms.pages.begin_deletion();
+        let deletion = self.rooms.pages.begin_deletion(&self.router);
         let tended = retention::maintain_partitions(turn, &config, now).await?;
+        deletion.end(!tended.dropped.is_empty()).await;
         if tended != MaintenanceReport::default() {
             let MaintenanceReport {
                 created: made,
@@ -200,8 +201,9 @@ impl Node {
                 }
             }
             Step::Archives => {
-                let _deletion = self.rooms.pages.begin_deletion();
+                let deletion = self.rooms.pages.begin_deletion(&self.router);
                 let dropped = retention::expire_archives(turn, config, now).await?;
+                deletion.end(dropped > 0).await;
                 if dropped > 0 {
                     tracing::info!(dropped, "deleted expired messages from archives");
                 }

@@ -140,6 +140,7 @@ async fn expiry_drops_the_cached_page_of_a_room() {
         jid: jid.clone(),
         room: Some(RoomView {
             pages: node.rooms.pages.clone(),
+            version: Some(meerkat_services::archive::ArchiveVersion::new(router)),
             reader: jid.clone(),
             sees_real_jids: true,
             strip: |_, _| {},

@@ -10,13 +10,13 @@ use meerkat_base::time::Millis;
 
 use crate::Router;
 
-const CHECK_INTERVAL: Duration = Duration::from_millis(500);
+pub(crate) const CHECK_INTERVAL: Duration = Duration::from_millis(200);
 /// The interval while the node has no peers, so that an idle server stays idle.
 const ALONE_INTERVAL: Duration = Duration::from_secs(5);
 /// A process whose check is this late counts as having been stopped.
 const STALL_MILLIS: Millis = 2_000;
 /// The consecutive checks without a leader that count as a partition. An election takes fewer.
-const CHECKS_WITHOUT_LEADER: u32 = 3;
+const CHECKS_WITHOUT_LEADER: u32 = 7;
 
 /// The record of this node's contact with its cluster.
 pub(super) struct ClusterContact {
@@ -74,11 +74,11 @@ pub(crate) async fn check_contact(router: Arc<Router>) -> StepResult {
     if has_stalled || was_partitioned || contact.is_partitioned() {
         contact.record_break();
     }
-    let (valid_until, interval) = if router.peers().is_alone() {
-        (Millis::MAX, ALONE_INTERVAL)
+    let (valid_until, next) = if router.peers().is_alone() {
+        (Millis::MAX, NextStep::After(ALONE_INTERVAL))
     } else {
-        (now + STALL_MILLIS, CHECK_INTERVAL)
+        (now + STALL_MILLIS, NextStep::Regular)
     };
     contact.valid_until.store(valid_until, Ordering::Release);
-    Ok(NextStep::After(interval))
+    Ok(next)
 }

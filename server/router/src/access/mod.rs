@@ -29,7 +29,7 @@ use crate::session::Session;
 use crate::storable::is_queued;
 use crate::{Handled, Router};
 use contact::ClusterContact;
-pub(crate) use contact::check_contact;
+pub(crate) use contact::{CHECK_INTERVAL as CONTACT_INTERVAL, check_contact};
 pub use credentials::{Credentials, Denial, DeviceLogin, SaltDigest, Stage};
 pub use ending::ClosedSessions;
 pub(crate) use ending::handle_verification;

@@ -12,8 +12,8 @@ mod authors;
 mod cache_switch;
 mod change;
 mod contacts;
+mod exact;
 mod load;
-mod only_writer;
 pub mod preferences;
 pub mod privacy;
 mod record;
@@ -39,7 +39,7 @@ use xmpp_core::{BareJid, Jid, Kind};
 pub use authors::named_authors;
 pub use change::{Change, Confirmation};
 pub use contacts::{Contact, Contacts};
-pub use only_writer::AccountStamp;
+pub use exact::AccountStamp;
 use preferences::Preferences;
 use privacy::{Privacy, Traffic};
 use renewal::{LIFETIME, Renewal, Second};
@@ -47,7 +47,7 @@ use shared::{SharedAccounts, SharedLookup, Stamp};
 
 const SHARDS: usize = 16;
 /// Number of invalidation counters. JIDs are hashed onto them.
-const INVALIDATION_COUNTERS: usize = 1024;
+const INVALIDATION_COUNTERS: usize = 16_384;
 /// The capacity of a cache that follows the sessions, on a node without any.
 const BASE_CAPACITY: usize = 100_000;
 /// The additional capacity for each session: its own account, and one to which it sends messages.
@@ -107,7 +107,7 @@ pub struct Accounts {
 /// The account caches of the other cluster nodes.
 pub trait PeerCaches: Send + Sync {
     /// Invalidates these accounts on the other nodes. Completes when the awaited nodes have
-    /// confirmed, or after one second.
+    /// confirmed or one second has passed, and no other node holds a lease.
     fn invalidate(&self, accounts: Vec<BareJid>, awaited: Confirmation) -> Fut<'static, ()>;
 }
 
@@ -257,9 +257,23 @@ impl Accounts {
     /// Invalidates the account on this node only. A write must still use `begin` and `Change::end`.
     pub fn invalidate(&self, jid: &BareJid) {
         self.changes_of(jid).fetch_add(1, Ordering::SeqCst);
+        self.mark_stale(jid);
+    }
+
+    fn mark_stale(&self, jid: &BareJid) {
         if let Some(entry) = self.shard(jid).lock().peek_mut(jid) {
             entry.is_stale = true;
         }
+    }
+
+    /// Returns a whole account from this node's own cache, and a time before its read began.
+    fn peek(&self, jid: &BareJid) -> Option<(Arc<AccountInfo>, Instant)> {
+        let mut shard = self.shard(jid).lock();
+        let entry = shard
+            .get(jid)
+            .filter(|it| !it.is_stale && self.shared.is_none())?;
+        let info = entry.info.clone().filter(|info| info.has_roster)?;
+        Some((info, self.renewal.start_of(entry.read)))
     }
 
     /// Replaces the cached account with `now` if the entry is still `known`, its value when the

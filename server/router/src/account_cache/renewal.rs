@@ -46,8 +46,8 @@ struct State {
     unsettled_writes: usize,
     /// The time until which an earlier such write may be committed.
     settled: Option<Second>,
-    /// The end of the last audit that could not rule out another writer.
-    last_other_writer: Option<Instant>,
+    /// Data that was read up to this time is not exact (`exact.rs`).
+    distrusted: Option<Instant>,
 }
 
 /// Stops renewals on all nodes while it exists, and for `SETTLING` afterwards.
@@ -65,6 +65,10 @@ impl Default for Renewal {
 impl Renewal {
     pub fn second(&self, time: Instant) -> Second {
         Second(time.duration_since(self.created).as_secs() as u32)
+    }
+
+    pub fn start_of(&self, second: Second) -> Instant {
+        self.created + Duration::from_secs(second.0.into())
     }
 
     /// Returns the new expiry time of an entry that was read at `read`, if it may be renewed.
@@ -94,17 +98,18 @@ impl Renewal {
         self.state.lock().last_loss = Some(self.second(Instant::now()));
     }
 
-    /// Records that another process may have written to the database until now.
-    pub fn record_other_writer(&self) {
-        self.state.lock().last_other_writer = Some(Instant::now());
+    /// Records that writes up to this time may not be followed by their invalidations.
+    pub fn distrust_until(&self, time: Instant) {
+        let mut state = self.state.lock();
+        state.distrusted = state.distrusted.max(Some(time));
     }
 
-    /// Returns whether every commit since this time was one that this process made and saw end.
-    /// Only audits can show that for a database that `is_shared`.
-    pub fn is_only_writer_since(&self, since: Instant, is_shared: bool) -> bool {
+    /// Returns whether every commit since this time was made by a node of this cluster, which saw
+    /// it end. Only audits can show that for a database that `is_shared`.
+    pub fn is_trusted_since(&self, since: Instant, is_shared: bool) -> bool {
         let (state, now) = (self.state.lock(), Instant::now());
         (!is_shared || state.is_audited(now))
-            && state.last_other_writer < Some(since)
+            && state.distrusted < Some(since)
             && state.unsettled_writes == 0
             && state.settled < Some(self.second(since))
             && now.duration_since(since).as_secs() < u64::from(MAX_AGE_SECONDS)
@@ -116,10 +121,10 @@ impl Renewal {
         UnsettledWrite(self.clone())
     }
 
-    /// Returns whether each recent account change of this node has had its invalidations.
-    pub fn is_settled(&self) -> bool {
+    /// Returns whether each write of this node since this time has had its invalidations.
+    pub fn is_settled_since(&self, since: Instant) -> bool {
         let state = self.state.lock();
-        state.unsettled_writes == 0 && state.settled < Some(self.second(Instant::now()))
+        state.unsettled_writes == 0 && state.settled < Some(self.second(since))
     }
 }
 

@@ -7,7 +7,8 @@
 //!
 //! Batches form under load: the task awaits one stanza and drains the rest (`batch.rs`). A stanza
 //! that needs no save also passes through here if it follows one that does, so that a session's
-//! stanzas stay in order.
+//! stanzas stay in order. A batch of only receipts and markers may wait for a message
+//! (delivery: deferred-writes).
 
 mod batch;
 mod deliveries;
@@ -51,6 +52,7 @@ impl Router {
                 Box::pin(session.inbound.change_lane(0)).await;
             }
             session.inbound.begin(pending.bytes);
+            pending.defer_if_possible(&self.deferred_writes);
         } else if !pending.needs_save()
             && let Some(key) = pending.routed.key.take()
             && let Err(error) = self.store_key(key).await
@@ -144,6 +146,7 @@ impl Router {
             if !*self.is_database_agreed.borrow() {
                 Box::pin(self.until_database_agreed()).await?;
             }
+            self.deferred_writes.release();
             let condition = limits.next().map_or(SaveCondition::Always, |seconds| {
                 SaveCondition::Before(Instant::now() + Duration::from_secs(seconds))
             });
@@ -225,19 +228,39 @@ pub(crate) async fn run(router: Weak<Router>, mut pending: mpsc::Receiver<Pendin
     let mut batch = Vec::new();
     while let Some(stanza) = pending.recv().await {
         batch.push(stanza);
-        let has_room = fill_batch(&mut batch, &mut pending);
-        if has_room && batch.iter().any(PendingStanza::needs_save) {
-            add_ready(&mut batch, &mut pending).await;
-        }
+        let mut has_room = fill_batch(&mut batch, &mut pending);
         let Some(router) = router.upgrade() else {
             return;
         };
+        if has_room && batch.iter().all(PendingStanza::is_deferred) {
+            Box::pin(add_until_due(&mut batch, &mut pending, &router)).await;
+            has_room = fill_batch(&mut batch, &mut pending);
+        }
+        if has_room && batch.iter().any(PendingStanza::needs_save_now) {
+            add_ready(&mut batch, &mut pending).await;
+        }
         while let Some(held) = router.commit_batch(&mut batch, &mut deliveries).await {
             batch = Box::pin(until_resolved(held, &mut pending, &router)).await;
         }
         // Without further work, a panic in a delivery would go unnoticed.
         if pending.is_empty() {
             deliveries.finish().await;
+        }
+    }
+}
+
+/// Adds stanzas to a batch of deferred ones, until they are due or one arrives that must not wait.
+async fn add_until_due(
+    batch: &mut Vec<PendingStanza>,
+    pending: &mut mpsc::Receiver<PendingStanza>,
+    router: &Router,
+) {
+    let mut due = std::pin::pin!(router.deferred_writes.until_due(batch[0].routed.deferral));
+    while batch.len() < BATCH && batch.last().is_some_and(PendingStanza::is_deferred) {
+        tokio::select! {
+            biased;
+            () = &mut due => return,
+            Some(next) = pending.recv() => batch.push(next),
         }
     }
 }

@@ -10,6 +10,7 @@ use tokio::time::Instant;
 use xmpp_core::{Jid, StanzaError};
 
 use super::batch::Weight;
+use crate::deferred_writes::{DeferredWrites, is_receipt_or_marker};
 use crate::hooks::{RoutedStanza, Verdict};
 use crate::{Router, retry_later_error};
 
@@ -65,6 +66,25 @@ impl PendingStanza {
     /// Returns whether the stanza still has to be saved.
     pub(super) fn needs_save(&self) -> bool {
         !self.routed.owners.is_empty() && self.routed.saved.is_none()
+    }
+
+    pub(super) fn needs_save_now(&self) -> bool {
+        self.needs_save() && !self.is_deferred()
+    }
+
+    pub(super) fn is_deferred(&self) -> bool {
+        self.routed.deferral.is_some()
+    }
+
+    /// Lets a client's receipt or marker wait for the next commit.
+    pub(super) fn defer_if_possible(&mut self, writes: &DeferredWrites) {
+        let stanza = &self.routed.stanza;
+        if is_receipt_or_marker(stanza)
+            && self.needs_save()
+            && let Some(to) = &stanza.to
+        {
+            self.routed.deferral = writes.defer(to.bare_str());
+        }
     }
 
     /// Returns the message to save, if there is one. A repeated save serializes the stanza again.

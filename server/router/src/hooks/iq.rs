@@ -12,6 +12,7 @@ use xmpp_core::{BareJid, Element, Jid, Stanza, StanzaError};
 use super::MaybeReady;
 use crate::Router;
 use crate::account_cache::AccountInfo;
+use crate::deferred_writes::Deferral;
 use crate::session::Session;
 
 /// An IQ get or set addressed to the server or to a local account.
@@ -28,6 +29,8 @@ pub struct Iq<'a> {
     pub query: Element,
     /// The requester's session, if it is on this node.
     pub session: Option<&'a Arc<Session>>,
+    /// Set if the request's write waits to share a commit.
+    pub deferral: Option<Deferral>,
     /// See [`Iq::then`].
     pub after_reply: Mutex<Option<Fut<'static, ()>>>,
 }

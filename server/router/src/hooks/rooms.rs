@@ -15,6 +15,8 @@ use crate::{Handled, Router};
 pub trait OnRooms: Send + Sync {
     /// Handles a stanza to any JID of a MUC service.
     fn on_stanza<'a>(&'a self, routed: RoutedStanza, router: &'a Arc<Router>) -> Fut<'a, Handled>;
+    /// Ends the wait of the markers that the session has sent to a room.
+    fn hurry(&self, room: &BareJid, session: &Session, router: &Arc<Router>);
     /// Handles a message from another node. Runs on the link's task, and must not block.
     fn on_peer_message(&self, from: NodeId, message: &[u8], router: &Arc<Router>);
 }

@@ -13,6 +13,7 @@ use xmpp_core::{Jid, Stanza, StanzaError};
 
 use super::MaybeReady;
 use crate::account_cache::AccountInfo;
+use crate::deferred_writes::Deferral;
 use crate::federation::Receipt;
 use crate::session::{Delivery, Session};
 use crate::{RejectionSender, Router};
@@ -113,6 +114,8 @@ pub struct RoutedStanza {
     pub is_requeued: bool,
     /// The stanza is routed beside earlier ones of its session; see [`RoutedStanza::until_turn`].
     pub overlaps: bool,
+    /// Set if the stanza's write waits to share a commit.
+    pub deferral: Option<Deferral>,
     /// The tracing span, which ends when the stanza is handled.
     pub span: Span,
 }
@@ -138,6 +141,7 @@ impl RoutedStanza {
             is_offline_queue_full: false,
             is_requeued: false,
             overlaps: false,
+            deferral: None,
             span: Span::default(),
         }
     }

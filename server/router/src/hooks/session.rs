@@ -60,6 +60,11 @@ pub trait OnSession: Send + Sync {
     /// out, or its queue is filling up.
     fn on_hibernation_ending(&self, _session: &Session, _router: &Arc<Router>) {}
 
+    /// Called after `on_ended` of all modules, for a write that nothing else should wait for.
+    fn after_end<'a>(&'a self, _: &'a Arc<Session>, _: &'a Arc<Router>) -> MaybeReady<'a, ()> {
+        MaybeReady::Now(())
+    }
+
     /// Called when an IQ is queued for a hibernating session.
     fn on_iq_held(&self, _session: &Session, _iq: &Stanza, _router: &Arc<Router>) {}
 

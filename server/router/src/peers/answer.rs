@@ -21,6 +21,7 @@ impl Peers<'_> {
             }
             PeerRequest::ResyncAccounts { accounts } => self.resync_accounts_later(accounts),
             PeerRequest::ConfirmInvalidations { to } => return self.confirm_invalidations(to),
+            PeerRequest::Lease { to } => return self.grant_lease(to),
             PeerRequest::ShowPresence {
                 from: account,
                 to,

@@ -2,7 +2,7 @@
 //! tag is logged and dropped.
 //!
 //! ```text
-//! version | tag | ... | boot of its node (8 bytes)
+//! version | tag | ... | position of its node (8 bytes, from version 7 on) | boot of its node (8 bytes)
 //! M sent time recipient? saved? shows_id_of? (account id)? (node number jid)? given*
 //! S stanza time only number*      P, or G where it is the end: stanza time number*
 //! L number     F number jid
@@ -25,20 +25,41 @@ use super::snapshot_codec::{deliveries, delivery, put_deliveries, put_delivery};
 use super::{Audience, PeerMessage, PushTransition, RemoteDelivery, SessionNumber};
 use crate::federation::{RouteEvent, Signal};
 
+/// The first version in which a message has its sender's position.
+const WITH_POSITION: u8 = 7;
+
+/// The state of the node that has sent a message.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Origin {
+    /// The node's boot.
+    pub boot: u64,
+    /// See [`Cluster::position`](cluster::Cluster::position).
+    pub position: u64,
+}
+
 impl PeerMessage {
-    /// Encodes the message for a link, with the cluster's version and the sending node's boot.
-    pub fn encode(&self, version: u8, boot: u64) -> Bytes {
+    /// Encodes the message for a link, in the cluster's version.
+    pub fn encode(&self, version: u8, origin: Origin) -> Bytes {
         let mut out = self.encode_body(version);
-        out.extend_from_slice(&boot.to_be_bytes());
+        if version >= WITH_POSITION {
+            out.extend_from_slice(&origin.position.to_be_bytes());
+        }
+        out.extend_from_slice(&origin.boot.to_be_bytes());
         out.into()
     }
 
-    /// Decodes a message. Returns the sender's boot and the message.
-    pub fn decode(mut bytes: Bytes) -> Result<(u64, PeerMessage), Malformed> {
-        let at = bytes.len().checked_sub(8).ok_or(Malformed)?;
-        let boot = bytes.split_off(at);
-        let boot = boot.as_ref().try_into().map_err(|_| Malformed)?;
-        Ok((u64::from_be_bytes(boot), PeerMessage::decode_body(bytes)?))
+    /// Decodes a message.
+    pub fn decode(mut bytes: Bytes) -> Result<(Origin, PeerMessage), Malformed> {
+        let has_position = bytes.first() >= Some(&WITH_POSITION);
+        let mut take_last = || {
+            let (rest, last) = bytes.split_last_chunk().ok_or(Malformed)?;
+            let (length, number) = (rest.len(), u64::from_be_bytes(*last));
+            bytes.truncate(length);
+            Ok(number)
+        };
+        let boot = take_last()?;
+        let position = if has_position { take_last()? } else { 0 };
+        Ok((Origin { boot, position }, PeerMessage::decode_body(bytes)?))
     }
 
     /// Encodes the message in version 1, without the boot.

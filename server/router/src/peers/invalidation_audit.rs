@@ -6,7 +6,7 @@
 //! on the link, and is not sent while its retry queue has any. A crashed node, a partitioned node,
 //! an earlier release and a server outside the cluster all fail to reply.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -42,7 +42,7 @@ impl Worker<Router> for Audit {
             match router.peers().audit(self).await {
                 Ok(has_passed) => router.accounts.renewal.record_audit(begun, has_passed),
                 Err(error) => {
-                    router.accounts.renewal.record_other_writer();
+                    router.accounts.renewal.distrust_until(Instant::now());
                     tracing::debug!(%error, "failed to audit the account cache");
                     failure = Some(error);
                 }
@@ -55,7 +55,7 @@ impl Worker<Router> for Audit {
 impl Peers<'_> {
     /// Returns whether the audit has passed, and replaces `previous` with its observations.
     async fn audit(self, previous: &mut Audit) -> Result<bool, StoreError> {
-        let nodes = self.router.cluster.nodes();
+        let (nodes, _) = self.router.observe_nodes();
         let counts = self.router.store.write_counts().await?;
         let own = self.router.store.writer_id();
         let writers: BTreeSet<WriterId> = counts
@@ -63,19 +63,18 @@ impl Peers<'_> {
             .filter(|(id, count)| **id != own && previous.counts.get(*id) != Some(*count))
             .map(|(id, _)| *id)
             .collect();
-        // The first audit also finds the writes from before this process started.
-        if !self.is_alone() || (previous.has_run && !writers.is_empty()) {
-            self.router.accounts.renewal.record_other_writer();
-        }
         // A writer is asked twice, because its first reply may fall between a commit and its
         // invalidation.
         let mut unconfirmed = &writers | &previous.writers;
         if !unconfirmed.is_empty() {
+            let confirmed = self.confirmed_writers(nodes.to_vec()).await;
+            // The first audit also finds the writes from before this process started.
+            if previous.has_run && writers.iter().any(|id| !confirmed.contains_key(id)) {
+                self.router.accounts.renewal.distrust_until(Instant::now());
+            }
             // A node that has just joined may have written while it had no peers to notify.
-            let mut steady = nodes.to_vec();
-            steady.retain(|node| previous.nodes.contains(node));
-            let confirmed = self.confirmed_writers(steady).await;
-            unconfirmed.retain(|id| !confirmed.contains(id));
+            let is_steady = |node| previous.nodes.contains(node);
+            unconfirmed.retain(|id| !confirmed.get(id).is_some_and(is_steady));
         }
         if !unconfirmed.is_empty() {
             let writers = unconfirmed.len();
@@ -93,17 +92,19 @@ impl Peers<'_> {
         Ok(unconfirmed.is_empty())
     }
 
-    /// Returns the writer IDs of those `nodes` that confirm their invalidations.
-    async fn confirmed_writers(self, mut nodes: Vec<NodeId>) -> BTreeSet<WriterId> {
+    /// Returns those `nodes` that confirm their invalidations, by their writer IDs.
+    async fn confirmed_writers(self, mut nodes: Vec<NodeId>) -> BTreeMap<WriterId, NodeId> {
         let (own, capabilities) = (self.router.node, self.router.capabilities());
         if !nodes.contains(&own) || !capabilities.has(Capability::InvalidationAudit) {
-            return BTreeSet::new();
+            return BTreeMap::new();
         }
         nodes.retain(|node| *node != own);
         let request = PeerRequest::ConfirmInvalidations { to: own };
-        let replies = self.request_from_all(&nodes, &request, REPLY_TIMEOUT).await;
-        let writer_id = |reply| match reply {
-            PeerReply::Writer(id) => Some(id),
+        let replies = self
+            .request_from_each(&nodes, &request, REPLY_TIMEOUT)
+            .await;
+        let writer_id = |(node, reply)| match reply {
+            PeerReply::Writer(id) => Some((id, node)),
             _ => None,
         };
         replies.into_iter().filter_map(writer_id).collect()
@@ -112,7 +113,9 @@ impl Peers<'_> {
     /// Answers the audit of the node `to`. Invalidations are sent only to nodes that are up.
     pub(super) fn confirm_invalidations(self, to: NodeId) -> PeerReply {
         let router = self.router;
-        if router.cluster.nodes().contains(&to) && router.accounts.renewal.is_settled() {
+        if router.cluster.nodes().contains(&to)
+            && router.accounts.renewal.is_settled_since(Instant::now())
+        {
             PeerReply::Writer(router.store.writer_id())
         } else {
             PeerReply::Failed

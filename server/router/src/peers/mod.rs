@@ -8,6 +8,7 @@
 mod answer;
 mod archive_check;
 mod backlog_check;
+mod cache_leases;
 mod codec;
 mod commands;
 mod directed_presence;
@@ -100,6 +101,9 @@ impl<'a> Peers<'a> {
         job("peer retry queue")
             .on(&state.retry_queue.begun)
             .spawn(router, retry_queue::drain);
+        (router.jobs().job("cache lease"))
+            .on(&state.leases.renewal_wanted)
+            .spawn(router, cache_leases::renew);
         job("presence checks")
             .on(&state.presence.check_added)
             .spawn(router, presence_checks::run_due);

@@ -55,6 +55,8 @@ impl Peers<'_> {
                 .lock()
                 .insert(node, seen.boot.0 + u64::from(!seen.is_up));
         }
+        // The link drops the invalidations that the node has not received.
+        self.revoke_lease(node);
         self.ends_of(node, gone)
     }
 

@@ -214,6 +214,12 @@ pub enum PeerRequest {
         /// The requesting node.
         to: NodeId,
     },
+    /// Requests a lease (`cache_leases.rs`). The reply is `Done` if it continues the previous one.
+    /// Requires cluster version 7.
+    Lease {
+        /// The node that is to hold the lease.
+        to: NodeId,
+    },
     /// Send the presence of one account's sessions to another account.
     ShowPresence {
         /// The account whose presence is sent.
@@ -325,6 +331,8 @@ pub enum PeerReply {
     Done,
     /// The ID under which the node writes to the database. Confirms its invalidations.
     Writer(meerkat_storage::WriterId),
+    /// The lease is granted, but covers nothing that was read before.
+    NewLease,
     /// The IDs of the unacknowledged messages.
     Unacknowledged(Vec<MessageId>),
     /// The presence stanzas that answer a probe.

@@ -30,6 +30,10 @@ pub(super) fn put_request(out: &mut Vec<u8>, ask: &PeerRequest) {
             out.push(b'I');
             put_number(out, u64::from(to.0));
         }
+        PeerRequest::Lease { to } => {
+            out.push(b'L');
+            put_number(out, u64::from(to.0));
+        }
         PeerRequest::ShowPresence {
             from,
             to,
@@ -202,6 +206,9 @@ pub(super) fn request(reader: &mut Reader) -> Result<PeerRequest, Malformed> {
             node: NodeId(reader.small()?),
             boot: Boot(reader.number()?),
         },
+        b'L' => PeerRequest::Lease {
+            to: NodeId(reader.small()?),
+        },
         b'A' => PeerRequest::Readiness,
         b'D' => PeerRequest::DescribeSessions {
             sessions: numbers(reader)?,
@@ -213,6 +220,7 @@ pub(super) fn request(reader: &mut Reader) -> Result<PeerRequest, Malformed> {
 pub(super) fn put_reply(out: &mut Vec<u8>, told: &PeerReply) {
     match told {
         PeerReply::Done => out.push(b'D'),
+        PeerReply::NewLease => out.push(b'L'),
         PeerReply::Writer(id) => {
             out.push(b'I');
             put_number(out, id.0);
@@ -263,6 +271,7 @@ pub(super) fn put_reply(out: &mut Vec<u8>, told: &PeerReply) {
 pub(super) fn reply(reader: &mut Reader) -> Result<PeerReply, Malformed> {
     Ok(match reader.byte()? {
         b'D' => PeerReply::Done,
+        b'L' => PeerReply::NewLease,
         b'I' => PeerReply::Writer(WriterId(reader.number()?)),
         b'H' => PeerReply::Unacknowledged(
             (0..reader.count()?)

@@ -107,25 +107,37 @@ impl Peers<'_> {
         self.send_or_queue(node, &message);
     }
 
-    /// Waits until the other nodes have read everything that this node has sent so far, for at most
-    /// one second.
+    /// Waits until the other nodes have read everything that this node has sent so far. For a node
+    /// that does not respond, it waits a second, and until its lease has expired.
     pub async fn until_all_have_read(self) {
-        let others: Vec<NodeId> = self
-            .router
-            .cluster
-            .nodes()
-            .iter()
-            .copied()
-            .filter(|node| *node != self.router.node)
-            .collect();
-        self.request_from_all(
-            &others,
-            &PeerRequest::InvalidateAccounts {
-                accounts: Vec::new(),
-            },
-            INVALIDATION_TIMEOUT,
-        )
-        .await;
+        self.invalidate(Vec::new(), Confirmation::AllNodes).await;
+    }
+
+    /// Invalidates accounts on all other nodes that are up. Those with a lease are always awaited.
+    async fn invalidate(self, accounts: Vec<BareJid>, awaited: Confirmation) {
+        let mut invalidation = self.state().leases.begin_invalidation();
+        let mut others = self.router.cluster.nodes().to_vec();
+        others.retain(|node| *node != self.router.node);
+        if awaited == Confirmation::SessionNodes {
+            let mut awaited = invalidation.holders.clone();
+            awaited.extend(accounts.iter().flat_map(|account| self.nodes_of(account)));
+            for node in others.extract_if(.., |node| !awaited.contains(node)) {
+                self.send_invalidation(node, accounts.clone());
+            }
+        }
+        let request = PeerRequest::InvalidateAccounts { accounts };
+        let replies = self.request_from_each(&others, &request, INVALIDATION_TIMEOUT);
+        // A node invalidates its cache before it can fail the request.
+        invalidation.confirmed = replies.await.into_iter().map(|(node, _)| node).collect();
+        let (heard, of) = (invalidation.confirmed.len(), others.len());
+        if heard < of {
+            tracing::debug!(
+                heard,
+                of,
+                "not all nodes confirmed an account invalidation in time"
+            );
+        }
+        invalidation.end().await;
     }
 
     /// Sends a request to several nodes concurrently, and returns the replies that arrive in time.
@@ -135,10 +147,24 @@ impl Peers<'_> {
         ask: &PeerRequest,
         limit: Duration,
     ) -> Vec<PeerReply> {
+        let replies = self.request_from_each(nodes, ask, limit).await;
+        replies.into_iter().map(|(_, reply)| reply).collect()
+    }
+
+    /// Like [`Peers::request_from_all`], with the node of each reply.
+    pub(super) async fn request_from_each(
+        self,
+        nodes: &[NodeId],
+        ask: &PeerRequest,
+        limit: Duration,
+    ) -> Vec<(NodeId, PeerReply)> {
         let asked = nodes
             .iter()
             .map(|node| self.request_from(*node, ask.clone(), limit));
-        join_all(asked).await.into_iter().flatten().collect()
+        let replies = join_all(asked).await.into_iter().zip(nodes);
+        replies
+            .filter_map(|(reply, node)| Some((*node, reply?)))
+            .collect()
     }
 }
 
@@ -153,47 +179,13 @@ impl PeerInvalidation {
 
 impl PeerCaches for PeerInvalidation {
     fn invalidate(&self, accounts: Vec<BareJid>, awaited: Confirmation) -> Fut<'static, ()> {
-        let Some(router) = self
-            .0
-            .upgrade()
-            .filter(|router| !router.peers().is_alone() && !accounts.is_empty())
-        else {
-            return Box::pin(std::future::ready(()));
-        };
-        Box::pin(async move {
-            let nodes = router.cluster.nodes();
-            let mut others: Vec<NodeId> = nodes
-                .iter()
-                .copied()
-                .filter(|node| *node != router.node)
-                .collect();
-            if awaited == Confirmation::SessionNodes {
-                let peers = router.peers();
-                let with_sessions: Vec<NodeId> = accounts
-                    .iter()
-                    .flat_map(|account| peers.nodes_of(account))
-                    .collect();
-                for node in others.extract_if(.., |node| !with_sessions.contains(node)) {
-                    peers.send_invalidation(node, accounts.clone());
-                }
+        let has_peers =
+            |router: &Arc<Router>| !router.peers().is_alone() || router.peers().has_lease_holders();
+        match self.0.upgrade().filter(has_peers) {
+            Some(router) if !accounts.is_empty() => {
+                Box::pin(async move { router.peers().invalidate(accounts, awaited).await })
             }
-            let heard = router
-                .peers()
-                .request_from_all(
-                    &others,
-                    &PeerRequest::InvalidateAccounts { accounts },
-                    INVALIDATION_TIMEOUT,
-                )
-                .await;
-            if heard.len() < others.len() {
-                let heard = heard.len();
-                let of = others.len();
-                tracing::debug!(
-                    heard,
-                    of,
-                    "not all nodes confirmed an account invalidation in time"
-                );
-            }
-        })
+            _ => Box::pin(std::future::ready(())),
+        }
     }
 }

@@ -6,6 +6,7 @@ use meerkat_storage::Capability;
 use smallvec::SmallVec;
 use xmpp_core::BareJid;
 
+use super::codec::Origin;
 use super::{PeerMessage, Peers, RemoteDelivery};
 use crate::hooks::Delivered;
 
@@ -128,11 +129,12 @@ impl Peers<'_> {
         self.router.cluster.send(node, message).is_ok()
     }
 
-    /// Encodes a message in the cluster version, with this node's boot.
+    /// Encodes a message in the cluster version, with this node's boot and position.
     #[inline]
     #[expect(clippy::disallowed_methods, reason = "encodes in the version")]
     pub(super) fn encode(self, message: &PeerMessage) -> Bytes {
         let cluster = &self.router.cluster;
-        message.encode(cluster.version(), cluster.this_node().1.0)
+        let (boot, position) = (cluster.this_node().1.0, cluster.position());
+        message.encode(cluster.version(), Origin { boot, position })
     }
 }

@@ -2,6 +2,7 @@
 
 use std::sync::atomic::AtomicBool;
 
+use super::cache_leases::CacheLeases;
 use super::commands::CommandHandlers;
 use super::early_viewers::EarlyViewers;
 use super::missed_pushes::MissedPushes;
@@ -31,6 +32,8 @@ pub(crate) struct PeerState {
     pub(super) is_join_overdue: AtomicBool,
     /// Executes the commands sent to this node.
     pub(super) commands: CommandHandlers,
+    /// The leases that this node has granted, and the one that it holds.
+    pub(super) leases: CacheLeases,
     /// Requests that await replies.
     pub(super) requests: PendingRequests,
     /// IQ requests sent to other nodes.

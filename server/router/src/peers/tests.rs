@@ -22,9 +22,12 @@ fn version_1_encoding_is_stable() {
         let again =
             PeerMessage::decode_body(bytes.clone()).unwrap_or_else(|_| panic!("{peer_message:?}"));
         assert_eq!(again.body_of_version_1(), bytes, "{peer_message:?}");
-        let (boot, message) = PeerMessage::decode(peer_message.encode(2, 77))
-            .unwrap_or_else(|_| panic!("{peer_message:?}"));
-        assert_eq!((boot, message.body_of_version_1()), (77, bytes.clone()));
+        for (version, position) in [(2, 0), (7, 300)] {
+            let sent = super::codec::Origin { boot: 77, position };
+            let (origin, message) = PeerMessage::decode(peer_message.encode(version, sent))
+                .unwrap_or_else(|_| panic!("{peer_message:?}"));
+            assert_eq!((origin, message.body_of_version_1()), (sent, bytes.clone()));
+        }
         for cut in 0..bytes.len() {
             assert!(
                 PeerMessage::decode_body(bytes.slice(..cut)).is_err(),

@@ -23,7 +23,12 @@ impl CheckAccess for Access {
         Box::pin(async move {
             let mut credentials = session.credentials();
             credentials.account.get_or_insert(session.account);
-            self.denial(&session.jid.bare(), &credentials, stage).await
+            let (router, jid) = (self.router()?, session.jid.bare());
+            // Another node can miss a new session, so a bind in a cluster reads the credentials again.
+            if *router.cluster().nodes() != [router.node()] {
+                self.login_reads.forget(&jid);
+            }
+            self.denial(&jid, &credentials, stage).await
         })
     }
 

@@ -62,8 +62,12 @@ impl Default for LoginReads {
 }
 
 impl LoginReads {
+    pub(super) fn forget(&self, jid: &BareJid) {
+        self.0.lock().pop(jid);
+    }
+
     /// Returns true only if the account still has a password with this salt. A change that has not
-    /// ended yet will find the session in the table.
+    /// ended yet will find the session in the table, or precedes the check at its bind.
     pub(super) fn confirms(&self, jid: &BareJid, salt: SaltDigest, router: &Router) -> bool {
         let stamp = match self.0.lock().peek(jid) {
             Some(read) if read.salts.contains(&salt) => read.stamp,

@@ -19,7 +19,7 @@ use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use xmpp_core::{BareJid, Element, Stanza, StanzaError, date, ns};
 
 pub use queries::ArchiveQueries;
-pub use room_pages::{Deletion, RoomPages};
+pub use room_pages::{ArchiveVersion, Deletion, RoomPages};
 
 /// The namespace of XEP-0313 up to version 0.5, which apps written for MongooseIM use. Its queries
 /// are a subset of the current ones.
@@ -39,6 +39,8 @@ pub struct ArchiveSource {
 pub struct RoomView {
     /// The cache of the newest pages of all rooms.
     pub pages: Arc<RoomPages>,
+    /// The archive's version when the room permitted the query. Without one, no page is cached.
+    pub version: Option<ArchiveVersion>,
     /// The reader's real JID.
     pub reader: BareJid,
     /// True if the reader may see the real JIDs of occupants.

@@ -11,6 +11,7 @@ use meerkat_storage::{AccountNumber, MessageId, StoredMessage};
 use xmpp_core::xml::escape;
 use xmpp_core::{Element, Jid, Payload, Stanza, StanzaError, Type, date, ns};
 
+use super::RoomView;
 use super::former_ids::IdLookup;
 use super::position::Position;
 use super::query::{Page, Query, is_with};
@@ -73,8 +74,12 @@ pub async fn query(
     let mut newest = None;
     if is_newest && is_counted && max <= CHUNK {
         let page = match &source.room {
-            Some(room) => room.pages.newest(owner, max + 1, router).await,
-            None => SharedPage::read(owner, max + 1, router).await,
+            Some(RoomView {
+                pages,
+                version: Some(version),
+                ..
+            }) => pages.newest(owner, *version, max + 1, router).await,
+            _ => SharedPage::read(owner, max + 1, router).await,
         };
         newest = Some(page.map_err(|error| stanza_error(&error))?);
     }

@@ -1,7 +1,7 @@
 //! The newest page of each room's archive, which all of its members request.
 //!
-//! A room's task reports each of its writes here before it announces it. That keeps a page exact
-//! only while this node is the database's only writer, so the nodes of a cluster cache none.
+//! The room permits each query, and names the version of its archive. A page is used only for that
+//! version, and only while the node's caches are exact, because retention and purges bypass the room.
 
 use std::sync::{Arc, OnceLock};
 
@@ -11,6 +11,7 @@ use meerkat_router::Router;
 use meerkat_storage::archive::NewestPage;
 use meerkat_storage::{AccountNumber, MessageId, StoreError, StoredMessage};
 use parking_lot::Mutex;
+use serde::{Deserialize, Serialize};
 use tokio::time::Instant;
 use xmpp_core::{Stanza, StreamError};
 
@@ -38,42 +39,70 @@ pub(super) struct SharedPage {
     parsed: Vec<Arc<OnceLock<Stanza>>>,
 }
 
-/// Keeps the cache empty until it is dropped.
+/// Identifies the content of a room's archive.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ArchiveVersion {
+    /// A node and a number that is unique on it. Any write other than a save replaces them.
+    revision: (u32, u64),
+    /// The last message that was saved in this revision.
+    newest: MessageId,
+}
+
+/// Keeps the cache empty until it is dropped. The other nodes then distrust theirs.
 #[must_use]
 pub struct Deletion {
     _count: Arc<()>,
+    router: Option<Arc<Router>>,
 }
 
 #[derive(Default)]
 struct State {
     entries: SizeLimitedLru<AccountNumber, Entry, TOTAL_BYTES>,
-    last_ticket: u64,
+    /// How often the cache was cleared. A read that overlaps that is not cached.
+    clearings: u64,
 }
 
+/// A page of at most `limit` messages, whose read began at `since`.
 #[derive(Clone)]
-enum Entry {
-    /// The read with this ticket is in progress. A write removes the entry, and so discards it.
-    Reading(u64),
-    /// A page of at most `limit` messages, whose read began at `since`.
-    Cached {
-        page: SharedPage,
-        limit: usize,
-        since: Instant,
-    },
+struct Entry {
+    page: SharedPage,
+    version: ArchiveVersion,
+    limit: usize,
+    since: Instant,
+}
+
+impl ArchiveVersion {
+    /// Returns a version that no page has.
+    pub fn new(router: &Router) -> ArchiveVersion {
+        let unique = router.cluster().next_session();
+        ArchiveVersion {
+            revision: (unique.node.0, unique.number),
+            newest: MessageId(0),
+        }
+    }
 }
 
 impl RoomPages {
-    /// Adds the messages that a room has saved under these IDs, each as its time and stanza.
-    pub fn append(&self, room: AccountNumber, ids: &[MessageId], saved: &[(Millis, Bytes)]) {
+    /// Adds the messages that a room has saved under these IDs, each as its time and stanza, and
+    /// advances its version.
+    pub fn append(
+        &self,
+        room: AccountNumber,
+        version: &mut ArchiveVersion,
+        ids: &[MessageId],
+        saved: &[(Millis, Bytes)],
+    ) {
+        let before = *version;
+        version.newest = ids.last().copied().unwrap_or(before.newest);
         let mut state = self.state.lock();
-        let Some(Entry::Cached {
-            mut page,
-            limit,
-            since,
-        }) = state.entries.remove(&room)
+        let Some(mut entry) = state
+            .entries
+            .remove(&room)
+            .filter(|it| it.version == before)
         else {
             return;
         };
+        let page = &mut entry.page;
         for (id, (time, stanza)) in ids.iter().zip(saved) {
             // The page may have been read after the commit.
             if page.stored.messages.last().is_none_or(|last| last.id < *id) {
@@ -85,21 +114,18 @@ impl RoomPages {
                     stanza: Bytes::copy_from_slice(stanza),
                 });
                 page.parsed.push(Arc::default());
-                keep_newest(&mut page, limit);
+                keep_newest(page, entry.limit);
             }
         }
-        state.insert(room, Entry::Cached { page, limit, since });
-    }
-
-    /// Drops a room's page. Call it after any other write of the room, and after a claim.
-    pub fn forget(&self, room: AccountNumber) {
-        self.state.lock().entries.remove(&room);
+        entry.version = *version;
+        state.insert(room, entry);
     }
 
     /// Suspends the cache while messages are deleted without the knowledge of their rooms.
-    pub fn begin_deletion(&self) -> Deletion {
+    pub fn begin_deletion(&self, router: &Arc<Router>) -> Deletion {
         let deletion = Deletion {
             _count: self.deletions.clone(),
+            router: Some(router.clone()),
         };
         self.clear();
         deletion
@@ -107,61 +133,69 @@ impl RoomPages {
 
     /// Drops all pages.
     pub fn clear(&self) {
-        self.state.lock().entries = SizeLimitedLru::default();
+        let mut state = self.state.lock();
+        state.entries = SizeLimitedLru::default();
+        state.clearings += 1;
     }
 
     /// Returns the newest `limit` messages of a room, from memory if possible.
     pub(super) async fn newest(
         &self,
         room: AccountNumber,
+        version: ArchiveVersion,
         limit: usize,
         router: &Router,
     ) -> Result<SharedPage, StoreError> {
-        if let Some((page, since)) = self.find(room, limit)
-            && router.is_only_writer_since(since)
+        let earlier = self.state.lock().entries.get(&room);
+        if let Some(entry) = &earlier
+            && let Some(page) = entry.page_for(version, limit)
+            && router.is_exact_since(entry.since)
         {
             return Ok(page);
         }
-        let since = Instant::now();
-        let ticket = self.begin_read(room, router.is_only_writer_since(since));
+        let (since, clearings) = (Instant::now(), self.begin_read());
         let mut page = SharedPage::read(room, limit, router).await?;
-        if let Some(ticket) = ticket {
-            let count = page.stored.messages.len();
-            page.parsed.resize_with(count, Arc::default);
+        if clearings.is_some() && router.is_exact_since(since) {
+            page.share_parsed(earlier.map(|entry| entry.page).unwrap_or_default());
             let page = page.clone();
-            self.end_read(room, ticket, Entry::Cached { page, limit, since });
+            let entry = Entry {
+                page,
+                version,
+                limit,
+                since,
+            };
+            self.end_read(room, clearings, entry);
         }
         Ok(page)
     }
 
-    fn find(&self, room: AccountNumber, wanted: usize) -> Option<(SharedPage, Instant)> {
-        match self.state.lock().entries.get_mut(&room)? {
-            Entry::Cached { page, limit, since } if *limit >= wanted => {
-                let mut page = page.clone();
-                keep_newest(&mut page, wanted);
-                Some((page, *since))
-            }
-            _ => None,
-        }
+    /// Returns `None` if the result of the read must not be cached.
+    fn begin_read(&self) -> Option<u64> {
+        let state = self.state.lock();
+        (Arc::strong_count(&self.deletions) == 1).then_some(state.clearings)
     }
 
-    /// Returns a ticket if the result of the read may be cached.
-    fn begin_read(&self, room: AccountNumber, is_only_writer: bool) -> Option<u64> {
+    fn end_read(&self, room: AccountNumber, clearings: Option<u64>, entry: Entry) {
         let mut state = self.state.lock();
-        if !is_only_writer || Arc::strong_count(&self.deletions) > 1 {
-            state.entries.remove(&room);
-            return None;
-        }
-        state.last_ticket += 1;
-        let ticket = state.last_ticket;
-        state.insert(room, Entry::Reading(ticket));
-        Some(ticket)
-    }
-
-    fn end_read(&self, room: AccountNumber, ticket: u64, entry: Entry) {
-        let mut state = self.state.lock();
-        if matches!(state.entries.get_mut(&room), Some(Entry::Reading(own)) if *own == ticket) {
+        if clearings == Some(state.clearings) {
             state.insert(room, entry);
+        }
+    }
+}
+
+impl Deletion {
+    /// Ends the deletion. If it has deleted anything, waits until no node uses an earlier page.
+    pub async fn end(mut self, has_deleted: bool) {
+        if let Some(router) = self.router.take().filter(|_| has_deleted) {
+            router.peers().revoke_all_leases().await;
+        }
+    }
+}
+
+impl Drop for Deletion {
+    fn drop(&mut self) {
+        if let Some(router) = &self.router {
+            drop(router.peers().revoke_all_leases());
         }
     }
 }
@@ -179,6 +213,16 @@ impl SharedPage {
             .await?;
         let parsed = Vec::new();
         Ok(SharedPage { stored, parsed })
+    }
+
+    /// Prepares the page for the cache. The messages that `earlier` has too are not parsed again.
+    fn share_parsed(&mut self, earlier: SharedPage) {
+        let known = |message: &StoredMessage| {
+            let mut earlier = earlier.stored.messages.iter().zip(&earlier.parsed);
+            let same = earlier.find(|(it, _)| it.id == message.id && it.stanza == message.stanza);
+            same.map_or_else(Arc::default, |(_, parsed)| parsed.clone())
+        };
+        self.parsed = self.stored.messages.iter().map(known).collect();
     }
 
     /// Parses a message, at most once if it is in this page and the page is cached.
@@ -204,12 +248,17 @@ impl State {
 }
 
 impl Entry {
+    fn page_for(&self, version: ArchiveVersion, limit: usize) -> Option<SharedPage> {
+        let mut page =
+            (self.version == version && self.limit >= limit).then(|| self.page.clone())?;
+        keep_newest(&mut page, limit);
+        Some(page)
+    }
+
     fn bytes(&self) -> usize {
-        let Entry::Cached { page, .. } = self else {
-            return OVERHEAD_BYTES;
-        };
-        let stanzas: usize = page.stored.messages.iter().map(|it| it.stanza.len()).sum();
-        2 * stanzas + OVERHEAD_BYTES * (1 + page.stored.messages.len())
+        let messages = &self.page.stored.messages;
+        let stanzas: usize = messages.iter().map(|it| it.stanza.len()).sum();
+        2 * stanzas + OVERHEAD_BYTES * (1 + messages.len())
     }
 }
 
@@ -226,48 +275,72 @@ mod tests {
 
     const ROOM: AccountNumber = AccountNumber(7);
 
+    const FIRST: ArchiveVersion = ArchiveVersion {
+        revision: (1, 1),
+        newest: MessageId(0),
+    };
+
     /// Caches an empty page, and calls `meanwhile` during its read.
-    fn read(pages: &RoomPages, meanwhile: fn(&RoomPages)) {
-        let ticket = pages.begin_read(ROOM, true).expect("no deletion");
-        meanwhile(pages);
-        let (page, limit, since) = (SharedPage::default(), 2, Instant::now());
-        pages.end_read(ROOM, ticket, Entry::Cached { page, limit, since });
+    fn read(pages: &RoomPages, meanwhile: impl FnOnce()) {
+        let clearings = pages.begin_read();
+        meanwhile();
+        let (page, version, limit, since) = (SharedPage::default(), FIRST, 2, Instant::now());
+        pages.end_read(
+            ROOM,
+            clearings,
+            Entry {
+                page,
+                version,
+                limit,
+                since,
+            },
+        );
     }
 
-    fn save(pages: &RoomPages, id: u64, bytes: usize) {
-        pages.append(ROOM, &[MessageId(id)], &[(0, vec![0u8; bytes].into())]);
+    fn save(pages: &RoomPages, version: &mut ArchiveVersion, id: u64, bytes: usize) {
+        pages.append(
+            ROOM,
+            version,
+            &[MessageId(id)],
+            &[(0, vec![0u8; bytes].into())],
+        );
+    }
+
+    fn find(pages: &RoomPages, version: ArchiveVersion, limit: usize) -> Option<SharedPage> {
+        pages
+            .state
+            .lock()
+            .entries
+            .get(&ROOM)?
+            .page_for(version, limit)
     }
 
     #[test]
     fn page_follows_the_saves_within_its_limits() {
-        let pages = RoomPages::default();
-        read(&pages, |_| {});
+        let (pages, mut version) = (RoomPages::default(), FIRST);
+        read(&pages, || {});
         for id in [1, 2, 3, 3] {
-            save(&pages, id, 1);
+            save(&pages, &mut version, id, 1);
         }
-        let (page, _) = pages.find(ROOM, 1).expect("a page");
+        let page = find(&pages, version, 1).expect("a page");
         assert_eq!(
             (page.stored.messages[0].id, page.stored.earlier),
             (MessageId(3), 2)
         );
-        assert!(pages.find(ROOM, 3).is_none());
-        save(&pages, 4, PAGE_BYTES);
-        assert!(pages.find(ROOM, 1).is_none());
+        assert!(find(&pages, version, 3).is_none() && find(&pages, FIRST, 1).is_none());
+        save(&pages, &mut version, 4, PAGE_BYTES);
+        assert!(find(&pages, version, 1).is_none());
     }
 
     #[test]
-    fn read_that_overlaps_a_write_is_not_cached() {
-        let pages = RoomPages::default();
-        let writes: [fn(&RoomPages); 3] = [
-            |pages| save(pages, 1, 1),
-            |pages| pages.forget(ROOM),
-            |pages| drop(pages.begin_deletion()),
-        ];
-        for write in writes {
-            read(&pages, write);
-            assert!(pages.find(ROOM, 1).is_none());
-        }
-        let _deletion = pages.begin_deletion();
-        assert!(pages.begin_read(ROOM, true).is_none());
+    fn read_that_overlaps_a_write_is_not_used() {
+        let (pages, mut version) = (RoomPages::default(), FIRST);
+        read(&pages, || pages.clear());
+        assert!(find(&pages, version, 1).is_none());
+        read(&pages, || save(&pages, &mut version, 1, 1));
+        save(&pages, &mut version, 2, 1);
+        assert!(find(&pages, version, 1).is_none());
+        let _deletion = pages.deletions.clone();
+        assert!(pages.begin_read().is_none());
     }
 }

@@ -13,9 +13,10 @@ use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::observer::is_observer;
 use meerkat_router::session::{ClientConnection, End, MailboxBounds, Session};
 use meerkat_router::{Router, retry_later_error};
-use meerkat_storage::StoreError;
+use meerkat_storage::{StoreError, request_time};
 use meerkat_telemetry::limit::LimitKind;
 use tokio::runtime::Handle;
+use tokio::time::Instant;
 use xmpp_core::{Condition, ErrorType, Jid, StanzaError};
 
 /// How long a bind waits for the session it replaces (delivery: session-end).
@@ -31,7 +32,7 @@ pub async fn bind(
     peer: ClientConnection,
     credentials: Credentials,
 ) -> Result<BoundSession, StanzaError> {
-    let binding = Task::isolated("bind").spawn(async move {
+    let binding = async move {
         match router.accounts().find(&wanted.bare()).get().await {
             Ok(Some(account)) => {
                 open(
@@ -49,7 +50,8 @@ pub async fn bind(
             Ok(None) => Err(StanzaError::new(Condition::NotAllowed)),
             Err(_) => Err(retry_later_error()),
         }
-    });
+    };
+    let binding = Task::isolated("bind").spawn(request_time::scope(Some(Instant::now()), binding));
     binding.await.unwrap_or_else(|_| Err(retry_later_error()))
 }
 

@@ -9,6 +9,7 @@
 
 mod bind;
 pub(crate) mod bosh;
+mod deferred;
 mod finish;
 mod hibernation;
 mod login_queue;

@@ -13,12 +13,14 @@ use meerkat_base::task::Task;
 use meerkat_net::socket::{Socket, buffers};
 use meerkat_router::session::{Delivery, End, PutResult, Session};
 use meerkat_router::{Handled, Router, may_overtake_read_position};
+use meerkat_storage::request_time;
 use meerkat_telemetry::limit::LimitKind;
 use tokio::sync::Notify;
 use tokio::time::Instant;
 use xmpp_core::xml::{Fault, Frame, Malformed, Scanner};
 use xmpp_core::{Condition, Element, Stanza, StreamCondition, StreamError, ns, sm};
 
+use super::deferred::DeferredStanzas;
 use super::login_queue::{AFTER_BIND, LoginQueue};
 use super::read_ahead::{ReadAhead, Turn};
 use crate::admission::Permit;
@@ -48,6 +50,7 @@ pub struct Reader {
     pub lang: Option<Arc<str>>,
     /// `h` at the last read.
     pub handled: u32,
+    pub deferred: Option<Box<DeferredStanzas>>,
     pub bucket: TokenBucket,
     /// The connection's admission slot, which is released with the reader.
     pub _permit: Option<Permit>,
@@ -103,6 +106,7 @@ impl Reader {
         // Free an incomplete stanza now, since the reader may linger.
         self.scanner.take_rest();
         self.session.held.set_input(0);
+        self.hurry_deferred();
         // Finish all pending stanzas before `h` is read for a resumption (delivery: resume-whole).
         self.session.inbound.until_empty().await;
         // Responses may have been dropped, so the session must not be resumed.
@@ -183,6 +187,8 @@ impl Reader {
 
     async fn handle_frames(&mut self) -> Option<Stop> {
         let mut ahead: Option<Box<ReadAhead>> = None;
+        // A time at which all frames up to the current one had been read from the socket.
+        let mut received = None;
         loop {
             let next = match &mut ahead {
                 None => self.scanner.next(),
@@ -193,6 +199,7 @@ impl Reader {
                 Ok(None) => return None,
                 Err(error) => return Some(Box::pin(self.fail_in_order(error)).await),
             };
+            self.track_deferred(&frame);
             if self.session.inbound.has_overlap() && follows_read_position(&frame) {
                 self.session.inbound.until_no_overlap().await;
             }
@@ -201,6 +208,7 @@ impl Reader {
                     self.mark_normalized_nick(&mut frame);
                 }
                 if self.session.is_responding() {
+                    received = None;
                     match Box::pin(self.until_turn(ahead.get_or_insert_default())).await {
                         Turn::Reached => {}
                         Turn::Stopped(stop) => return Some(stop),
@@ -224,7 +232,7 @@ impl Reader {
                 return Some(Stop::Ended);
             }
             let handled = match frame {
-                Frame::Stanza(stanza) => self.stanza(stanza).await,
+                Frame::Stanza(stanza) => self.stanza(stanza, &mut received).await,
                 // Boxed, to keep the future that every read allocates small.
                 Frame::Malformed(malformed) => Box::pin(self.malformed(malformed)).await,
                 // RFC 6120 section 4.9.1.1: the recipient of a stream error closes the stream
@@ -249,7 +257,11 @@ impl Reader {
         Stop::Ended
     }
 
-    async fn stanza(&mut self, mut stanza: Stanza) -> Result<(), StreamError> {
+    async fn stanza(
+        &mut self,
+        mut stanza: Stanza,
+        received: &mut Option<Instant>,
+    ) -> Result<(), StreamError> {
         self.router.metrics().stanza_in(stanza.kind);
         // RFC 6120 section 8.1.2.1: a client may use only its own JID. Converse.js resumes its
         // session after a page reload, but has generated a new resource by then.
@@ -281,7 +293,9 @@ impl Reader {
             }
             let router = self.router.clone();
             let session = self.session.clone();
-            let submit = Box::pin(async move { router.submit(&session, stanza).await });
+            let received = Some(*received.get_or_insert_with(Instant::now));
+            let submit = async move { router.submit(&session, stanza).await };
+            let submit = Box::pin(request_time::scope(received, submit));
             let respond = pin!(self.session.respond(submit));
             let handled = if self.router.now() < self.session.opened + AFTER_BIND {
                 self.settings.logins.run(respond).await
@@ -443,7 +457,7 @@ impl Reader {
 }
 
 /// Returns whether the frame must wait for a read position that is being written.
-fn follows_read_position(frame: &Frame) -> bool {
+pub(super) fn follows_read_position(frame: &Frame) -> bool {
     match frame {
         Frame::Stanza(stanza) => !may_overtake_read_position(stanza),
         Frame::Element(_) => false,

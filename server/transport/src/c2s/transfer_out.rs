@@ -210,6 +210,9 @@ impl SessionTask {
         for (_, hook) in &router.modules().session {
             hook.on_ended(&session, &router).get().await;
         }
+        for (_, hook) in &router.modules().session {
+            hook.after_end(&session, &router).get().await;
+        }
         let is_awaited = is_handover || router.peers().drain() != Drain::No;
         let grace = if is_awaited && is_known {
             SHORT_FORWARDING_GRACE

@@ -218,7 +218,7 @@ async fn purge(admin: &Admin, arguments: Purge) -> Result<PurgeResult, Refusal> 
                 .saturating_sub(u64::from(days).saturating_mul(DAY))
         }
     };
-    let _deletion = admin.node.rooms.pages.begin_deletion();
+    let deletion = admin.node.rooms.pages.begin_deletion(&admin.node.router);
     let (of, messages) = match (&arguments.domain, &arguments.user) {
         (_, Some(user)) => {
             let account = args::find_account(admin, user).await?;
@@ -245,6 +245,7 @@ async fn purge(admin: &Admin, arguments: Purge) -> Result<PurgeResult, Refusal> 
             ));
         }
     };
+    deletion.end(messages > 0 && !arguments.dry_run).await;
     let entries = counted(messages, "message");
     let message = if arguments.dry_run {
         format!("{entries} would be removed from the archives of {of}; nothing was removed")

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use meerkat_router::storable::{enforce_archiving, forbids_storing, is_worth_archiving};
 use meerkat_router::{retry_later_error, stanza_error};
+use meerkat_services::archive::ArchiveVersion;
 use meerkat_services::archive::reference::{self, CORRECTION, FASTENING};
 use meerkat_storage::idempotency::NewKey;
 use meerkat_storage::{MessageId, NewMessage, SaveCondition, StoreError};
@@ -181,7 +182,7 @@ impl Room {
     }
 
     async fn save_with_keys(
-        &self,
+        &mut self,
         drafts: Vec<NewMessage>,
         keys: Vec<NewKey>,
     ) -> Result<Vec<MessageId>, StoreError> {
@@ -192,14 +193,17 @@ impl Room {
             .iter()
             .map(|it| (it.time, it.stanza.clone()))
             .collect();
+        self.router.deferred_writes().release();
         let saving = self
             .router
             .store()
             .save_if(drafts, keys, SaveCondition::Fenced(fence));
         let saved = saving.await.map(Option::unwrap_or_default);
         match &saved {
-            Ok(ids) => self.rooms.pages.append(fence.room, ids, &contents),
-            Err(_) => self.rooms.pages.forget(fence.room),
+            Ok(ids) => {
+                (self.rooms.pages).append(fence.room, &mut self.archive_version, ids, &contents)
+            }
+            Err(_) => self.archive_version = ArchiveVersion::new(&self.router),
         }
         saved
     }
@@ -259,7 +263,7 @@ impl Room {
         kept
     }
 
-    fn is_saved(&self, stanza: &Stanza) -> bool {
+    pub(super) fn is_saved(&self, stanza: &Stanza) -> bool {
         self.is_archived() && is_worth_archiving(stanza)
     }
 

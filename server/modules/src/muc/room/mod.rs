@@ -20,6 +20,7 @@ mod join;
 mod light;
 mod light_fields;
 mod manage;
+mod markers;
 mod mentions;
 mod message;
 mod moderate;
@@ -47,8 +48,9 @@ use meerkat_base::rate_limit::window::RateLimit;
 use meerkat_base::time::Millis;
 use meerkat_config::Config;
 use meerkat_router::Router;
+use meerkat_services::archive::ArchiveVersion;
 use meerkat_services::archive::reference::FASTENING;
-use meerkat_storage::{AccountNumber, Fence};
+use meerkat_storage::{AccountNumber, Capability, Fence};
 use meerkat_telemetry::limit::LimitKind;
 use smallvec::SmallVec;
 use tokio::time::Instant;
@@ -92,6 +94,7 @@ struct Room {
     record: RoomRecord,
     /// `modules.mam.enforce` applies, and overrides the room's settings.
     is_archive_enforced: bool,
+    archive_version: ArchiveVersion,
     members: BTreeMap<BareJid, Member>,
     /// No ban in `members` ends before this time.
     next_ban_end: Option<Millis>,
@@ -320,9 +323,18 @@ impl Room {
             return Err(StanzaError::forbidden()
                 .with_text("only users who may enter the room may read its archive"));
         }
-        Ok(Reply::Archive {
-            room: self.number(),
-            sees_real_jids: self.record.config.non_anonymous || actor.is_moderator(),
+        let room = self.number();
+        let sees_real_jids = self.record.config.non_anonymous || actor.is_moderator();
+        if !self.router.capabilities().has(Capability::ArchiveVersions) {
+            return Ok(Reply::Archive {
+                room,
+                sees_real_jids,
+            });
+        }
+        Ok(Reply::VersionedArchive {
+            room,
+            sees_real_jids,
+            version: self.archive_version,
         })
     }
 

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use ahash::HashMap;
 use meerkat_base::task::Task;
+use meerkat_services::archive::ArchiveVersion;
 use meerkat_storage::outbox::RoomEvent;
 use meerkat_storage::records::{decode, encode};
 use meerkat_storage::rooms::{AFFILIATION, GUEST, ROOM};
@@ -92,7 +93,6 @@ impl Room {
                 }
             }
             self.fence = Some(claimed.fence);
-            self.rooms.pages.forget(claimed.fence.room);
             self.log = Log::starting_after(Mark::of(claimed.newest));
             remote_occupants
                 .iter()
@@ -339,7 +339,7 @@ impl Room {
         let fence = self.fence.ok_or_else(StanzaError::item_not_found)?;
         let write = Write::for_room(write(fence), events);
         let written = self.router.store().write(write).await;
-        self.rooms.pages.forget(fence.room);
+        self.archive_version = ArchiveVersion::new(&self.router);
         written
             .map(drop)
             .map_err(|error| self.handle_store_error(error))

@@ -12,6 +12,7 @@ use std::time::Duration;
 use meerkat_base::rate_limit::window::RateLimit;
 use meerkat_base::task::{Task, panic_on_request};
 use meerkat_router::{Router, in_doubt};
+use meerkat_services::archive::ArchiveVersion;
 use tokio::time::{Instant, sleep, sleep_until};
 use xmpp_core::BareJid;
 
@@ -42,6 +43,7 @@ pub fn spawn(rooms: Arc<Rooms>, router: Arc<Router>, jid: BareJid) -> Arc<RoomIn
         is_light: rooms.is_light(&jid),
         is_archive_enforced: (router.service_domains().find(jid.domain()))
             .is_some_and(|(_, host)| rooms.config.load().enforces_archive(host)),
+        archive_version: ArchiveVersion::new(&router),
         rooms,
         router,
         jid,
@@ -122,7 +124,10 @@ impl Room {
                     Box::pin(self.lift_expired_bans()).await;
                     continue;
                 }
-                if self.requests.is_empty() {
+                if self.has_only_markers() {
+                    Box::pin(self.gather_markers()).await;
+                }
+                if self.requests.is_empty() || self.tenure != Tenure::Held {
                     break;
                 }
                 self.decide_next().await;

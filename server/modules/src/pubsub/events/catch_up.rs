@@ -11,12 +11,13 @@ use meerkat_router::hooks::ClientFeatures;
 use meerkat_storage::StoreError;
 use meerkat_storage::pubsub::{ItemFilter, NodeFilter, NodeRef};
 use serde::{Deserialize, Serialize};
+use tokio::time::Instant;
 use xmpp_core::{BareJid, ns};
 
 use super::event::Notice;
 use super::listener::{Listener, Recipient};
 use crate::pubsub::access::{AccessModel, Rights};
-use crate::pubsub::cache::{LastItem, LastItems};
+use crate::pubsub::cache::{Freshness, LastItem, LastItems};
 use crate::pubsub::config::{Field, NEVER, ON_PRESENCE};
 use crate::pubsub::node::{Node, NodeCursor, SUBSCRIBED};
 use crate::pubsub::{Pubsub, Request};
@@ -181,14 +182,17 @@ impl<'a> CatchUpReader<'a> {
         // A contact's event may not have been sent to this cluster node before the listener came.
         let viewer = self.listener.jid.bare();
         let gets_all_events = !self.pubsub.targets_events(self.router);
-        let cacheable = |account: &BareJid| gets_all_events || *account == viewer;
+        let has_events_of = |account: &BareJid| gets_all_events || *account == viewer;
+        let caches_all = gets_all_events || self.router.is_exact_since(Instant::now());
+        let cacheable = |account: &BareJid| caches_all || *account == viewer;
         // If the contacts' items are not cached, the same read can omit the hidden ones.
-        let visible_to = (!gets_all_events).then_some(&self.listener.jid);
+        let visible_to = (!caches_all).then_some(&self.listener.jid);
         let mut known = Vec::new();
         let mut missing = Vec::new();
         for account in accounts {
             match cache.last_items(account, self.router) {
-                Some((items, true)) if cacheable(account) => known.push(items),
+                Some((items, Freshness::Exact)) if cacheable(account) => known.push(items),
+                Some((items, Freshness::Recent)) if has_events_of(account) => known.push(items),
                 _ => missing.push(account.clone()),
             }
         }
@@ -259,17 +263,28 @@ impl<'a> CatchUpReader<'a> {
     /// Returns those of `contacts` that block the listener, or do not share their presence with it.
     async fn hidden(&self, contacts: Vec<BareJid>) -> Result<Vec<BareJid>, StoreError> {
         let (jid, viewer) = (&self.listener.jid, self.listener.jid.bare());
+        let cache = &self.pubsub.cache;
         let (mut hidden, mut unknown) = (Vec::new(), Vec::new());
         for contact in contacts {
             match self.router.exact_account(&contact) {
                 Some(it) if it.shows_presence_to(&viewer) && !it.is_on_block_list(jid) => {}
                 Some(_) => hidden.push(contact),
+                None if cache.is_shown_to(&contact, jid, self.router) => {}
                 None => unknown.push(contact),
             }
         }
         if !unknown.is_empty() {
+            let stamps: Vec<_> = unknown
+                .iter()
+                .map(|it| self.router.account_stamp(it))
+                .collect();
             let store = self.router.store().pubsub();
             hidden.extend(store.hidden_from(&unknown, jid).await?);
+            for (contact, stamp) in unknown.iter().zip(stamps) {
+                if !hidden.contains(contact) {
+                    cache.record_viewer(contact, jid, stamp, self.router);
+                }
+            }
         }
         Ok(hidden)
     }

@@ -141,6 +141,7 @@ impl Pubsub {
 
     pub(super) fn announce(
         self: &Arc<Self>,
+        node: &Node,
         event: Event,
         audience: Audience,
         router: &Arc<Router>,
@@ -148,7 +149,8 @@ impl Pubsub {
         if self.targets_events(router) && !router.peers().is_alone() {
             let first = self.send_to_recipients(&event, &audience, Occasion::Commit, router);
             self.deliver(&event, &audience, Occasion::Commit, true, router);
-            return self.confirm_later(event, audience, first, router);
+            let is_last_item = node.is_in_last_items();
+            return self.confirm_later(event, audience, first, is_last_item, router);
         }
         for server in other_cluster_nodes(router) {
             let mut audience = Cow::Borrowed(&audience);
@@ -192,6 +194,7 @@ impl Pubsub {
             .filter(|server| !send(*server, &message, router))
         {
             self.gaps.open(server, router.now());
+            router.peers().revoke_lease(server);
         }
         self.handle(message, router);
     }

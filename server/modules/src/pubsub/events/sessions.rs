@@ -20,6 +20,7 @@ use super::PubsubPeerMessage;
 use super::catch_up::{PendingRead, notify_nodes};
 use super::listener::{Listener, MARGIN, Recipient};
 use crate::pubsub::Pubsub;
+use crate::pubsub::cache::Freshness;
 use crate::pubsub::views::SeenBySession;
 
 /// Maximum number of listeners that read from the store concurrently.
@@ -204,9 +205,10 @@ impl Pubsub {
     }
 
     /// Drops the cached last items of an account that has a new session on this cluster node, which
-    /// may not have received the account's events until now.
+    /// may not have received the account's events until now. Exact ones stay.
     pub(in crate::pubsub) fn forget_last_items(&self, account: &BareJid, router: &Arc<Router>) {
-        if self.targets_events(router) {
+        let cached = self.cache.last_items(account, router);
+        if self.targets_events(router) && !matches!(cached, Some((_, Freshness::Exact))) {
             self.cache.invalidate_last_items(account);
         }
     }

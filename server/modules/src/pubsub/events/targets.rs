@@ -41,6 +41,8 @@ struct SentEvent {
     audience: Audience,
     first: Sending,
     sent: Instant,
+    /// Whether the event changes the last items of an account.
+    is_last_item: bool,
 }
 
 /// The result of sending an event to its recipients.
@@ -157,6 +159,7 @@ impl Pubsub {
         event: Event,
         audience: Audience,
         first: Sending,
+        is_last_item: bool,
         router: &Arc<Router>,
     ) {
         let sent = SentEvent {
@@ -164,6 +167,7 @@ impl Pubsub {
             audience,
             first,
             sent: Instant::now(),
+            is_last_item,
         };
         let mut queue = self.unconfirmed.0.lock();
         if queue.bytes > UNCONFIRMED_BYTES {
@@ -180,7 +184,13 @@ impl Pubsub {
 
     async fn confirm_events(self: Arc<Self>, router: Arc<Router>) {
         loop {
-            let events = std::mem::take(&mut self.unconfirmed.0.lock().events);
+            let mut events = std::mem::take(&mut self.unconfirmed.0.lock().events);
+            if events.iter().any(|sent| sent.is_last_item) && router.peers().has_lease_holders() {
+                // Until now, a new session may have got the previous item from a cache.
+                router.peers().until_all_have_read().await;
+                let replacing = events.iter_mut().filter(|sent| sent.is_last_item);
+                replacing.for_each(|sent| sent.sent = Instant::now());
+            }
             if let Some(newest) = events.iter().map(|sent| sent.sent).max() {
                 router.peers().until_table_includes(newest).await;
             }

@@ -57,6 +57,15 @@ impl Request {
             );
         }
         let quota = self.quota(&nodes[0], &self.from.bare());
+        if nodes[0].at.name == ns::DISPLAYED {
+            self.router.deferred_writes().until_due(self.deferral).await;
+        }
+        // A client publishes a read position for every message, which changes no last item.
+        let changes_last_items = self.owner.is_some()
+            && (nodes.iter().any(Node::is_in_last_items)
+                || changes.iter().any(|change| change.config.is_some()));
+        let was_unsettled = self.is_unsettled;
+        self.is_unsettled |= changes_last_items;
         self.unannounced_commits += 1;
         let written = self
             .router
@@ -67,6 +76,7 @@ impl Request {
             }))
             .await;
         self.may_be_stale = matches!(written, Err(StoreError::Conflict(_)));
+        self.is_unsettled &= was_unsettled || matches!(written, Err(StoreError::InDoubt(_)));
         // Only a commit with an unknown outcome may have succeeded despite the error.
         self.unannounced_commits -= u32::from(!matches!(
             written,
@@ -77,10 +87,7 @@ impl Request {
         else {
             return Ok(());
         };
-        // A client publishes a read position for every message, which changes no last item.
-        if nodes.iter().any(Node::is_in_last_items)
-            || changes.iter().any(|change| change.config.is_some())
-        {
+        if changes_last_items {
             self.pubsub.cache.invalidate_last_items(&self.service);
         }
         for ((node, change), changed) in nodes.into_iter().zip(&changes).zip(changed) {
@@ -106,13 +113,18 @@ impl Request {
             change.at.number > 0
                 && (change.config.is_some() || change.changes(Relation::Affiliation))
         };
-        if self.owner.is_some() && changes.iter().any(changes_access) {
-            // Once the request is answered, no cluster node may deliver a last item under the old
-            // access rules.
+        let restricts = self.owner.is_some() && changes.iter().any(changes_access);
+        let is_cached_elsewhere = changes_last_items && self.router.peers().has_lease_holders();
+        if restricts || is_cached_elsewhere {
             self.pubsub.broadcast(
                 PubsubPeerMessage::InvalidateLastItems(self.service.clone()),
                 &self.router,
             );
+        }
+        // Once the request is answered, no cluster node may deliver a last item that it has removed,
+        // or under the old access rules. A new item reaches those that got the old one as an event.
+        let removes = |it: &NodeChange| it.removal != Removal::Nothing || !it.retract.is_empty();
+        if restricts || (is_cached_elsewhere && changes.iter().any(removes)) {
             self.router.peers().until_all_have_read().await;
         }
         Ok(())
@@ -203,10 +215,10 @@ impl Request {
                     .await?
             }
         };
-        self.pubsub.announce(event, audience, &self.router);
+        self.pubsub.announce(node, event, audience, &self.router);
         if node.is_personal() && node.at.name == ns::BOOKMARKS {
             let (event, audience) = Box::pin(self.bookmarks_event(node)).await?;
-            self.pubsub.announce(event, audience, &self.router);
+            self.pubsub.announce(node, event, audience, &self.router);
         }
         Ok(())
     }
@@ -216,8 +228,10 @@ impl Request {
 /// between a commit and its events.
 impl Drop for Request {
     fn drop(&mut self) {
+        if self.is_unsettled {
+            self.router.record_unsettled_write();
+        }
         if self.unannounced_commits > 0 {
-            self.pubsub.cache.record_unsettled_commit();
             // A catch-up finds only new items, but the commit may have removed some.
             if self.owner.is_some() {
                 self.pubsub.broadcast(

@@ -17,6 +17,7 @@ use meerkat_base::future::Fut;
 use meerkat_base::time::Millis;
 use meerkat_config::Pubsub as Limits;
 use meerkat_router::account_cache::AccountInfo;
+use meerkat_router::deferred_writes::Deferral;
 use meerkat_router::hooks::{Iq, IqResult, Target};
 use meerkat_router::session::Session;
 use meerkat_router::{Router, in_doubt, retry_later_error, too_large_error};
@@ -52,6 +53,10 @@ pub struct Request {
     pub(super) session: Option<Arc<Session>>,
     pub(super) time: Millis,
     pub(super) effects: Vec<Effect>,
+    /// Set if the write of a read position waits to share a commit.
+    pub(crate) deferral: Option<Deferral>,
+    /// A write that changes last items is in progress or in doubt.
+    is_unsettled: bool,
     attempt: u32,
     /// Whether this attempt used a node that may be stale, in which case an error is not final.
     may_be_stale: bool,
@@ -89,6 +94,8 @@ impl Request {
             session: None,
             time: router.now(),
             effects: Vec::new(),
+            deferral: None,
+            is_unsettled: false,
             attempt: 1,
             may_be_stale: false,
             knows_node: false,
@@ -114,6 +121,7 @@ impl Request {
             request.from = iq.from.clone();
         }
         request.session = iq.session.cloned();
+        request.deferral = iq.deferral;
         Ok(request)
     }
 

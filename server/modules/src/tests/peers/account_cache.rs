@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use meerkat_base::future::MaybeReady;
 use meerkat_storage::{InDoubtCommit, Store, StoreError, Subscription, Write};
-use tokio::time::sleep;
+use tokio::time::{Instant, sleep};
 
 use super::{JULIET, ROMEO};
 use crate::testing::{TestCluster, TestServer, bare};
@@ -163,10 +163,7 @@ async fn releasing_memory_keeps_the_accounts_of_sessions() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn cache_is_exact_only_for_the_only_writer() {
-    let pair = cluster_with_renewed_entry(2).await;
-    assert!(pair.nodes[1].router.exact_account(&bare(ROMEO)).is_none());
-
+async fn cache_is_not_exact_beside_a_writer_outside_the_cluster() {
     let cluster = cluster_with_renewed_entry(1).await;
     let (router, romeo) = (&cluster.nodes[0].router, bare(ROMEO));
     let stamp = router.account_stamp(&romeo);
@@ -175,5 +172,5 @@ async fn cache_is_exact_only_for_the_only_writer() {
     sleep(MINUTE / 5).await;
     assert!(router.exact_account(&romeo).is_none());
     sleep(2 * MINUTE).await;
-    assert!(router.has_exact_accounts() && !router.is_account_unchanged(&romeo, stamp));
+    assert!(router.is_exact_since(Instant::now()) && !router.is_account_unchanged(&romeo, stamp));
 }

@@ -2,6 +2,7 @@
 //! nodes.
 
 mod account_cache;
+mod cache_leases;
 mod invariants;
 mod long_backlog;
 mod missed_pushes;

@@ -12,6 +12,7 @@ use meerkat_base::time::Millis;
 use tokio::sync::Semaphore;
 use xmpp_core::{Jid, Kind, Stanza, Type};
 
+use super::codec::Origin;
 use super::{Audience, PeerMessage, PeerReply, PeerRequest, SessionNumber};
 use crate::message::unavailable;
 use crate::session::{Delivery, PutResult, Session, Wants};
@@ -64,13 +65,14 @@ impl PeerReceiver {
 impl MessageReceiver for PeerReceiver {
     fn received(&self, from: NodeId, peer_message: cluster::EncodedMessage) {
         let Some(router) = self.router() else { return };
-        let (boot, peer_message) = match PeerMessage::decode(peer_message.0) {
+        let (Origin { boot, position }, peer_message) = match PeerMessage::decode(peer_message.0) {
             Ok(opened) => opened,
             Err(malformed) => {
                 tracing::error!(node = from.0, %malformed, "failed to decode a peer message");
                 return;
             }
         };
+        router.cluster.observe_position(position);
         match peer_message {
             PeerMessage::Message(passed) => self.deliver(&router, *passed),
             PeerMessage::Stanza {

@@ -553,6 +553,7 @@ impl Negotiator {
             generation,
             lang: established.lang.as_deref().map(Arc::from),
             handled: 0,
+            deferred: None,
             bucket: TokenBucket::new(self.rate.resolve(&self.settings.config)),
             _permit: self.permit.take(),
         };

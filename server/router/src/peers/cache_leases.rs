@@ -1,0 +1,205 @@
+//! Leases, under which a node can rely on its cached data although other nodes write.
+//!
+//! A node holds a lease while every other node has recently granted it one. A writer answers its
+//! client only when each holder has confirmed the invalidation, or the holder's lease has expired.
+//! The next grant then tells that holder to distrust everything that it has read so far.
+//!
+//! Leases are renewed only while they are used, so an idle cluster sends nothing.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use cluster::NodeId;
+use meerkat_base::task::{NextStep, StepResult};
+use meerkat_storage::Capability;
+use parking_lot::Mutex;
+use tokio::sync::Notify;
+use tokio::time::{Instant, sleep_until};
+
+use super::{PeerReply, PeerRequest, Peers};
+use crate::Router;
+
+/// The time for which a writer honors a grant, and so its longest wait for an unresponsive node.
+const GRANTED: Duration = Duration::from_secs(2);
+/// The time for which the holder uses it, from its request. The rest allows for unequal clock rates.
+const HELD: Duration = Duration::from_millis(1_900);
+const RENEW_BEFORE: Duration = Duration::from_millis(500);
+const REPLY_TIMEOUT: Duration = Duration::from_secs(1);
+/// A node that was declared down may only be partitioned, and write until it has closed its streams.
+const AFTER_FAILURE: Duration = Duration::from_secs(30);
+
+#[derive(Default)]
+pub struct CacheLeases {
+    granted: Mutex<BTreeMap<NodeId, Grant>>,
+    held: Mutex<Held>,
+    pub(super) renewal_wanted: Arc<Notify>,
+}
+
+struct Grant {
+    at: Instant,
+    /// Whether the holder has confirmed every invalidation since.
+    is_intact: bool,
+}
+
+#[derive(Default)]
+struct Held {
+    /// The nodes that were up at the last check.
+    nodes: Arc<[NodeId]>,
+    /// The end of the lease that all of them have granted.
+    until: Option<Instant>,
+}
+
+/// An invalidation of data that is already committed. Dropping it revokes the leases of the holders
+/// that have not confirmed it.
+#[must_use]
+pub(super) struct Invalidation<'a> {
+    leases: &'a CacheLeases,
+    pub holders: Vec<NodeId>,
+    pub confirmed: Vec<NodeId>,
+}
+
+impl CacheLeases {
+    /// A node that gets its first grant after this call reads the committed data.
+    pub(super) fn begin_invalidation(&self) -> Invalidation<'_> {
+        let mut granted = self.granted.lock();
+        granted.retain(|_, grant| grant.is_intact || grant.at.elapsed() < GRANTED);
+        Invalidation {
+            leases: self,
+            holders: granted.keys().copied().collect(),
+            confirmed: Vec::new(),
+        }
+    }
+}
+
+impl Invalidation<'_> {
+    /// Waits until no node can use the old data.
+    pub async fn end(mut self) {
+        if let Some(expiry) = self.revoke_unconfirmed() {
+            sleep_until(expiry).await;
+        }
+    }
+
+    /// Returns the time at which the last revoked lease expires.
+    fn revoke_unconfirmed(&mut self) -> Option<Instant> {
+        let (mut granted, mut expiry) = (self.leases.granted.lock(), None);
+        for node in self.holders.drain(..) {
+            if let Some(grant) = granted.get_mut(&node) {
+                grant.is_intact &= self.confirmed.contains(&node);
+                expiry = expiry.max((!grant.is_intact).then(|| grant.at + GRANTED));
+            }
+        }
+        expiry
+    }
+}
+
+impl Drop for Invalidation<'_> {
+    fn drop(&mut self) {
+        self.revoke_unconfirmed();
+    }
+}
+
+impl Peers<'_> {
+    /// Returns whether another node may rely on its caches, and so needs their invalidations.
+    pub fn has_lease_holders(self) -> bool {
+        !self.state().leases.granted.lock().is_empty()
+    }
+
+    /// Revokes the lease of a node to which an invalidation could not be sent.
+    pub fn revoke_lease(self, node: NodeId) {
+        if let Some(grant) = self.state().leases.granted.lock().get_mut(&node) {
+            grant.is_intact = false;
+        }
+    }
+
+    /// Makes all other nodes distrust their caches, for a change that has no invalidation. The result
+    /// completes when they do, and may be dropped.
+    pub fn revoke_all_leases(self) -> impl Future<Output = ()> + use<> {
+        let expiry = self
+            .state()
+            .leases
+            .begin_invalidation()
+            .revoke_unconfirmed();
+        async move {
+            if let Some(expiry) = expiry {
+                sleep_until(expiry).await;
+            }
+        }
+    }
+
+    /// Answers the request of the node `to` for a lease.
+    pub(super) fn grant_lease(self, to: NodeId) -> PeerReply {
+        let (renewal, at) = (&self.router.accounts.renewal, Instant::now());
+        if !self.router.cluster.nodes().contains(&to) || !renewal.is_settled_since(at) {
+            return PeerReply::Failed;
+        }
+        let is_intact = true;
+        let earlier = (self.state().leases.granted.lock()).insert(to, Grant { at, is_intact });
+        match earlier {
+            Some(grant) if grant.is_intact && renewal.is_settled_since(grant.at) => PeerReply::Done,
+            _ => PeerReply::NewLease,
+        }
+    }
+}
+
+impl Router {
+    /// Returns whether this node is alone or holds a lease. Renews one that ends soon.
+    pub(crate) fn holds_lease(&self) -> bool {
+        let (nodes, until) = self.observe_nodes();
+        if *nodes == [self.node] {
+            return true;
+        }
+        // With a shared cache there are no audits, which find the writers outside the cluster.
+        if self.accounts.shared().is_some() || !self.capabilities().has(Capability::CacheLeases) {
+            return false;
+        }
+        let now = Instant::now();
+        if until < Some(now + RENEW_BEFORE) {
+            self.peers.leases.renewal_wanted.notify_one();
+        }
+        until > Some(now)
+    }
+
+    /// Returns the nodes that are up, and the end of the lease. A change of the nodes ends it.
+    pub(super) fn observe_nodes(&self) -> (Arc<[NodeId]>, Option<Instant>) {
+        let mut held = self.peers.leases.held.lock();
+        let nodes = self.cluster.nodes();
+        if held.nodes != nodes {
+            if held.nodes.iter().any(|node| !nodes.contains(node)) {
+                let renewal = &self.accounts.renewal;
+                renewal.distrust_until(Instant::now() + AFTER_FAILURE);
+            }
+            (held.nodes, held.until) = (nodes.clone(), None);
+        }
+        (nodes, held.until)
+    }
+}
+
+/// Asks all other nodes for a lease.
+pub(super) async fn renew(router: Arc<Router>) -> StepResult {
+    let (asked, (nodes, until)) = (Instant::now(), router.observe_nodes());
+    let mut others = nodes.to_vec();
+    others.retain(|node| *node != router.node);
+    if until >= Some(asked + RENEW_BEFORE) || others.is_empty() {
+        return Ok(NextStep::Regular);
+    }
+    let request = PeerRequest::Lease { to: router.node };
+    let replies = router
+        .peers()
+        .request_from_all(&others, &request, REPLY_TIMEOUT)
+        .await;
+    let count = |is_wanted: fn(&&PeerReply) -> bool| replies.iter().filter(is_wanted).count();
+    let renewed = count(|reply| matches!(reply, PeerReply::Done));
+    // A missing reply may have been a new lease too.
+    if renewed < others.len() {
+        router.accounts.renewal.distrust_until(Instant::now());
+    }
+    if renewed + count(|reply| matches!(reply, PeerReply::NewLease)) < others.len() {
+        return Ok(NextStep::Pause(REPLY_TIMEOUT));
+    }
+    let mut held = router.peers.leases.held.lock();
+    if held.nodes == nodes {
+        held.until = Some(asked + HELD);
+    }
+    Ok(NextStep::Regular)
+}
