@@ -24,6 +24,7 @@ static ALLOCATIONS: AtomicU64 = AtomicU64::new(0);
 static STATEMENTS: AtomicU64 = AtomicU64::new(0);
 static SYNCS: AtomicU64 = AtomicU64::new(0);
 static PAGE_WRITES: AtomicU64 = AtomicU64::new(0);
+static LINK_WRITES: AtomicU64 = AtomicU64::new(0);
 
 #[global_allocator]
 static ALLOCATOR: CountingAllocator = CountingAllocator;
@@ -40,6 +41,7 @@ fn main() -> ExitCode {
                 "statements": STATEMENTS.load(Relaxed),
                 "syncs": SYNCS.load(Relaxed),
                 "page writes": PAGE_WRITES.load(Relaxed),
+                "link writes": LINK_WRITES.load(Relaxed),
                 "thread switches": voluntary_switches(),
             });
             let _ = client.write_all(counts.to_string().as_bytes());
@@ -87,7 +89,7 @@ unsafe extern "C" fn trace_statements(
     unsafe { ffi::sqlite3_trace_v2(connection, ffi::SQLITE_TRACE_STMT, Some(count), no_context) }
 }
 
-// SAFETY: the linker prefers the next three functions to those of the C library. They have the same
+// SAFETY: the linker prefers the next four functions to those of the C library. They have the same
 // signatures, and make the same system calls.
 #[unsafe(no_mangle)]
 extern "C" fn fsync(file: c_int) -> c_int {
@@ -105,4 +107,11 @@ extern "C" fn fdatasync(file: c_int) -> c_int {
 unsafe extern "C" fn pwrite64(file: c_int, data: *const u8, bytes: usize, offset: i64) -> isize {
     PAGE_WRITES.fetch_add(u64::from(bytes == FRAME_HEADER_BYTES), Relaxed);
     unsafe { libc::syscall(libc::SYS_pwrite64, file, data, bytes, offset) as isize }
+}
+
+/// Only TLS uses this call, and the workload's clients connect without it.
+#[unsafe(no_mangle)]
+unsafe extern "C" fn writev(file: c_int, parts: *const libc::iovec, count: c_int) -> isize {
+    LINK_WRITES.fetch_add(1, Relaxed);
+    unsafe { libc::syscall(libc::SYS_writev, file, parts, count) as isize }
 }

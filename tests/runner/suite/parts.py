@@ -479,7 +479,8 @@ def count(plan):
     heap = job(plan, "count/heap", ["tests/perf/callgrind/heap", "dev", route], limit=3600, tells="^heap: .*")
     shipped = job(plan, "count/dist", ["tests/perf/callgrind/run", "dist", dist_program("route")], builds=(dist_build(plan),),
                   **instructions)
-    return [tested, phones, heap, shipped]
+    cluster = job(plan, "count/cluster", ["tests/perf/counts/run", "--nodes=3", Path(plan.binaries["counted-server"]).parent])
+    return [tested, phones, cluster, heap, shipped]
 
 
 def storms(plan):

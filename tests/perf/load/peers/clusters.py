@@ -103,6 +103,8 @@ class Node(Server):
 class Cluster:
     """`count` running nodes with no accounts. The cores are dealt out to the nodes; the tool's is Postgres's, too."""
 
+    node_type = Node
+
     def __init__(self, kind, count, folder, port, cores, tool_core, binaries, save, tool, store="postgres", phones=False):
         self.store, self.phones = store, phones
         self.kind, self.count, self.folder, self.port = kind, count, folder / "cluster", port
@@ -126,7 +128,7 @@ class Cluster:
             self.epmd = self.start_epmd()
         elif self.store == "postgres":
             self.database = Postgres(self.folder / "postgres", self.port + 2, self.tool_core, self.phones)
-        self.nodes = [Node(number + 1, self) for number in range(self.count)]
+        self.nodes = [self.node_type(number + 1, self) for number in range(self.count)]
         self.start_nodes()
 
     def start_nodes(self):
