@@ -34,9 +34,11 @@ class Installation(Server):
 
     def configured(self) -> tuple[list[str], dict[str, str]]:
         command, environment = super().configured()
-        if self.cgroup:
-            command = ["sh", "-c", 'echo $$ >"$0" && exec "$@"', str(self.cgroup / "cgroup.procs"), *command]
-        return command, environment
+        return memory.command_in(self.cgroup, command), environment
+
+    @property
+    def nodes(self) -> list[Server]:
+        return [self]
 
     def prepare(self) -> None:
         """Creates the data, unless an earlier preparation was completed."""
@@ -59,12 +61,15 @@ class Installation(Server):
             memory.drop_cache(self.file)
         complete.touch()
 
+    def migrate(self) -> None:
+        self.configured()
+        self.control("db", "migrate", "--finish", "--config", str(self.folder / "meerkat.toml"))
+
     @contextmanager
     def restarted(self) -> Iterator[None]:
         """Runs the server with the newest schema and a cold page cache, under the memory limit."""
         self.prepare()
-        self.configured()
-        self.control("db", "migrate", "--finish", "--config", str(self.folder / "meerkat.toml"))
+        self.migrate()
         memory.drop_cache(self.file)
         with memory.limited_cgroup(self.options.memory_mib << 20, self.options.cgroup) as self.cgroup:
             try:

@@ -28,6 +28,11 @@ def limited_cgroup(limit_bytes: int, parent: Path | None) -> Iterator[Path]:
         group.rmdir()
 
 
+def command_in(cgroup: Path | None, command: list[str]) -> list[str]:
+    """Returns a command that runs `command` in the cgroup, if there is one."""
+    return ["sh", "-c", 'echo $$ >"$0" && exec "$@"', str(cgroup / "cgroup.procs"), *command] if cgroup else command
+
+
 def own_cgroup() -> Path:
     """Returns the memory cgroup of version 1 if there is one, and else the cgroup of version 2."""
     paths = dict(line.split(":", 2)[1:] for line in Path("/proc/self/cgroup").read_text().splitlines())
