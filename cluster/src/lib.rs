@@ -284,6 +284,10 @@ pub trait Cluster: Send + Sync {
     fn until_version(&self, _version: u8) -> Fut<'_, ()> {
         Box::pin(std::future::ready(()))
     }
+    /// Returns whether a node is down, and has not been removed. Reads local memory only.
+    fn has_down_node(&self) -> bool {
+        false
+    }
     /// Returns the table's record of a node. Reads local memory only.
     fn node(&self, _node: NodeId) -> Option<NodeRecord> {
         None

@@ -610,6 +610,11 @@ impl Cluster for Member {
         })
     }
 
+    fn has_down_node(&self) -> bool {
+        let nodes = self.inner.table.nodes();
+        (nodes.iter()).any(|(_, record)| !record.is_up && !record.is_removed)
+    }
+
     fn node(&self, node: NodeId) -> Option<crate::NodeRecord> {
         self.inner.table.node(node)
     }

@@ -9,6 +9,7 @@ use cluster::{Entry, SessionId};
 use meerkat_base::time::Millis;
 use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::account_cache::privacy::Traffic;
+use meerkat_router::deferred_writes::Deferral;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
 use meerkat_router::hooks::{
     AnswerIq, Iq, IqResult, MaybeReady, OnReceived, OnSent, OnSession, RoutedStanza, Target,
@@ -18,8 +19,9 @@ use meerkat_router::observer::{is_observer, is_observer_jid};
 use meerkat_router::session::Session;
 use meerkat_router::{Router, stanza_error};
 use meerkat_services::last_logout;
-use meerkat_storage::Write;
+use meerkat_storage::{AccountNumber, Write};
 use parking_lot::Mutex;
+use tokio::sync::watch;
 use tokio::time::Instant;
 use xmpp_core::{Element, Jid, Kind, Stanza, StanzaError, Type, ns};
 
@@ -31,6 +33,8 @@ pub struct LastActivity {
     /// The sessions whose last presence was unavailable. A synchronous lock: nothing is awaited
     /// under it.
     unavailable: Mutex<HashMap<SessionId, UnavailablePresence>>,
+    /// The logouts that this node is writing. Each channel closes when its write has ended.
+    logouts: Mutex<HashMap<AccountNumber, watch::Receiver<()>>>,
 }
 
 #[derive(Default)]
@@ -45,6 +49,7 @@ impl Default for LastActivity {
         LastActivity {
             started: Instant::now(),
             unavailable: Mutex::default(),
+            logouts: Mutex::default(),
         }
     }
 }
@@ -78,7 +83,10 @@ impl AnswerIq for LastActivity {
             Target::Other {
                 account,
                 subscribed: true,
-            } => MaybeReady::later(account_activity(account, iq.from, router)),
+            } => MaybeReady::later(async move {
+                self.until_logout_written(account.number, router).await;
+                account_activity(account, iq.from, router).await
+            }),
             // Section 3.
             Target::Other { .. } => MaybeReady::Now(Err(StanzaError::forbidden())),
             Target::NoAccount(_) | Target::Service(_) => {
@@ -194,6 +202,14 @@ impl OnSent for LastActivity {
 }
 
 impl LastActivity {
+    async fn until_logout_written(&self, account: AccountNumber, router: &Router) {
+        let logout = self.logouts.lock().get(&account).cloned();
+        if let Some(mut logout) = logout {
+            router.deferred_writes().release();
+            let _ = logout.changed().await;
+        }
+    }
+
     fn record_unavailable(&self, session: &Session, stanza: &Stanza, now: Millis) {
         let mut status = stanza
             .payload
@@ -240,6 +256,7 @@ impl OnSession for LastActivity {
     fn after_end<'a>(
         &'a self,
         session: &'a Arc<Session>,
+        deferral: Option<Deferral>,
         router: &'a Arc<Router>,
     ) -> MaybeReady<'a, ()> {
         let presence = self.unavailable.lock().remove(&session.id);
@@ -263,8 +280,7 @@ impl OnSession for LastActivity {
             if is_hidden {
                 last_logout::hide(owner, time, router).await?;
             }
-            let writes = router.deferred_writes();
-            writes.until_due(writes.defer(session.jid.as_str())).await;
+            router.deferred_writes().until_due(deferral).await;
             router
                 .store()
                 .write(Write::SetLastLogout {
@@ -274,10 +290,17 @@ impl OnSession for LastActivity {
                 })
                 .await
         };
+        let (writing, logout) = watch::channel(());
+        self.logouts.lock().insert(owner, logout);
         MaybeReady::later(async move {
             // The account may have been deleted, and there is no client to report the error to.
             if let Err(error) = write.await {
                 tracing::debug!(jid = %session.jid, %error, "failed to store the last logout time");
+            }
+            let mut logouts = self.logouts.lock();
+            // A later logout of the account may have replaced this one.
+            if (logouts.get(&owner)).is_some_and(|it| it.same_channel(&writing.subscribe())) {
+                logouts.remove(&owner);
             }
         })
     }

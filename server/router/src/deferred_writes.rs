@@ -67,7 +67,8 @@ struct State {
 
 #[derive(Clone, Copy)]
 struct LatestWrite {
-    round: u32,
+    /// `None` if it did not wait.
+    round: Option<u32>,
     /// Milliseconds since `created`, modulo 2^32.
     time: u32,
 }
@@ -97,15 +98,19 @@ impl DeferredWrites {
             self.end_round(&mut state);
         }
         let (round, time) = (state.round, (now - self.created).as_millis() as u32);
-        let latest = &mut state.latest[hasher.finish() as usize % BUCKETS];
-        let previous = latest.replace(LatestWrite { round, time });
-        let is_in_loop = previous.is_some_and(|previous| {
-            time.wrapping_sub(previous.time) < LOOP_MILLIS
-                && (previous.round != round || state.deadline.is_none())
+        let bucket = hasher.finish() as usize % BUCKETS;
+        // A program cannot have reacted to a write that is still waiting.
+        let is_in_loop = state.latest[bucket].is_some_and(|previous| {
+            time.wrapping_sub(previous.time) < LOOP_MILLIS && previous.round != Some(round)
         });
         let is_busy = state.arrivals[0].is_some_and(|oldest| now - oldest < BUSY_PERIOD);
         state.record_arrival(now);
-        (is_busy && !is_in_loop).then(|| Deferral {
+        let waits_in = (is_busy && !is_in_loop).then_some(round);
+        state.latest[bucket] = Some(LatestWrite {
+            round: waits_in,
+            time,
+        });
+        waits_in.map(|round| Deferral {
             round,
             deadline: *state.deadline.get_or_insert(now + ROUND),
         })
@@ -227,6 +232,15 @@ mod tests {
             writes.until_due(writes.defer("bot@a")).await;
         }
         assert_eq!(begun.elapsed(), ROUND);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn loop_does_not_join_the_rounds_of_others() {
+        let writes = busy().await;
+        writes.until_due(writes.defer("bot@a")).await;
+        assert!(writes.defer("bot@a").is_none());
+        assert!(writes.defer("romeo@a").is_some());
+        assert!(writes.defer("bot@a").is_none());
     }
 
     #[test]

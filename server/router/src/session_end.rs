@@ -30,6 +30,7 @@ impl Router {
         end: End,
         left: Vec<Arc<Delivery>>,
     ) {
+        let deferral = self.deferred_writes.defer(session.jid.as_str());
         for (_, hook) in &self.modules().session {
             hook.on_ending(session, self).get().await;
         }
@@ -59,7 +60,7 @@ impl Router {
             }
         }
         for (_, hook) in &self.modules().session {
-            hook.after_end(session, self).get().await;
+            hook.after_end(session, deferral, self).get().await;
         }
         // Until here, a stopping node must find the session and wait for it.
         self.sessions.remove(session.id);

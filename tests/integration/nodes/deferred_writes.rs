@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use meerkat_tests::client::Client;
 use tokio::time::Instant;
-use xmpp_core::{BareJid, ns};
+use xmpp_core::{BareJid, Type, ns};
 
 use super::{Servers, pause};
 
@@ -131,6 +131,43 @@ async fn later_request_of_the_session_does_not_wait() {
         let delay = time_until(&mut scene.romeo, "ping").await;
         assert!(delay < PROMPT, "{delay:?} after {first}{second}");
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn message_does_not_wait_behind_a_full_queue_of_markers() {
+    for to in ["romeo@localhost", ROOM] {
+        let mut scene = Scene::new().await;
+        scene.make_busy().await;
+        let markers = (0..70).map(|number| message(to, &number.to_string(), MARKER));
+        let text = message("juliet@localhost", "text", "<body>Ay me!</body>");
+        let burst = String::from_iter(markers) + &text;
+        scene.juliet.send(&burst).await;
+        let delay = time_until(&mut scene.juliet, "text").await;
+        assert!(delay < PROMPT, "{to}: {delay:?}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn last_activity_includes_a_logout_that_waits() {
+    let servers = Servers::new(1).await;
+    servers.befriend().await;
+    let (mut juliet, _) = servers.log_in(0, "juliet", "balcony").await;
+    let (romeo, _) = servers.log_in(0, "romeo", "orchard").await;
+    juliet.all().await;
+    let mut scene = Scene {
+        servers,
+        romeo,
+        juliet,
+    };
+    scene.make_busy().await;
+    scene.romeo.send("</stream:stream>").await;
+    pause(2).await;
+    let query = "<iq type='get' id='q' to='romeo@localhost'><query xmlns='jabber:iq:last'/></iq>";
+    scene.juliet.send(query).await;
+    let presence = scene.juliet.stanza().await.expect("presence");
+    assert_eq!(presence.type_, Type::Unavailable);
+    let answer = scene.juliet.stanza().await.expect("an answer");
+    assert_eq!(answer.type_, Type::Result);
 }
 
 #[tokio::test(start_paused = true)]

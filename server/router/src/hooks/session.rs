@@ -7,6 +7,7 @@ use xmpp_core::{BareJid, Stanza};
 
 use super::MaybeReady;
 use crate::Router;
+use crate::deferred_writes::Deferral;
 use crate::session::Session;
 
 /// The lifecycle events of a session.
@@ -60,8 +61,14 @@ pub trait OnSession: Send + Sync {
     /// out, or its queue is filling up.
     fn on_hibernation_ending(&self, _session: &Session, _router: &Arc<Router>) {}
 
-    /// Called after `on_ended` of all modules, for a write that nothing else should wait for.
-    fn after_end<'a>(&'a self, _: &'a Arc<Session>, _: &'a Arc<Router>) -> MaybeReady<'a, ()> {
+    /// Called after `on_ended` of all modules, for a write that nothing else should wait for. Its
+    /// deferral has begun with the end of the session.
+    fn after_end<'a>(
+        &'a self,
+        _: &'a Arc<Session>,
+        _: Option<Deferral>,
+        _: &'a Arc<Router>,
+    ) -> MaybeReady<'a, ()> {
         MaybeReady::Now(())
     }
 

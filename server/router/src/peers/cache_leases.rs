@@ -4,6 +4,9 @@
 //! client only when each holder has confirmed the invalidation, or the holder's lease has expired.
 //! The next grant then tells that holder to distrust everything that it has read so far.
 //!
+//! A node that is down may only be partitioned or paused, and can still write. There are therefore no
+//! leases until it has returned, or is removed.
+//!
 //! Leases are renewed only while they are used, so an idle cluster sends nothing.
 
 use std::collections::BTreeMap;
@@ -26,8 +29,8 @@ const GRANTED: Duration = Duration::from_secs(2);
 const HELD: Duration = Duration::from_millis(1_900);
 const RENEW_BEFORE: Duration = Duration::from_millis(500);
 const REPLY_TIMEOUT: Duration = Duration::from_secs(1);
-/// A node that was declared down may only be partitioned, and write until it has closed its streams.
-const AFTER_FAILURE: Duration = Duration::from_secs(30);
+/// A node that was removed may write until it learns of that.
+const AFTER_DEPARTURE: Duration = Duration::from_secs(30);
 
 #[derive(Default)]
 pub struct CacheLeases {
@@ -147,7 +150,7 @@ impl Router {
     pub(crate) fn holds_lease(&self) -> bool {
         let (nodes, until) = self.observe_nodes();
         if *nodes == [self.node] {
-            return true;
+            return !self.cluster.has_down_node();
         }
         // With a shared cache there are no audits, which find the writers outside the cluster.
         if self.accounts.shared().is_some() || !self.capabilities().has(Capability::CacheLeases) {
@@ -167,7 +170,7 @@ impl Router {
         if held.nodes != nodes {
             if held.nodes.iter().any(|node| !nodes.contains(node)) {
                 let renewal = &self.accounts.renewal;
-                renewal.distrust_until(Instant::now() + AFTER_FAILURE);
+                renewal.distrust_until(Instant::now() + AFTER_DEPARTURE);
             }
             (held.nodes, held.until) = (nodes.clone(), None);
         }
@@ -182,6 +185,9 @@ pub(super) async fn renew(router: Arc<Router>) -> StepResult {
     others.retain(|node| *node != router.node);
     if until >= Some(asked + RENEW_BEFORE) || others.is_empty() {
         return Ok(NextStep::Regular);
+    }
+    if router.cluster.has_down_node() {
+        return Ok(NextStep::Pause(REPLY_TIMEOUT));
     }
     let request = PeerRequest::Lease { to: router.node };
     let replies = router

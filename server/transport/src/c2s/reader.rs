@@ -308,9 +308,13 @@ impl Reader {
         match handled {
             Handled::AfterCommit => {
                 self.count_pending();
-                inbound
-                    .below(self.settings.pending_stanzas, self.settings.pending_bytes)
-                    .await;
+                let (stanzas, bytes) = (self.settings.pending_stanzas, self.settings.pending_bytes);
+                let pending = inbound.pending();
+                if pending.0 >= stanzas || pending.1 >= bytes {
+                    // The next stanza is not read until then, and may be one that must not wait.
+                    self.hurry_deferred();
+                }
+                self.session.inbound.below(stanzas, bytes).await;
             }
             Handled::Now => {
                 // `h` counts in order, so earlier stanzas must be counted first.

@@ -211,7 +211,7 @@ impl SessionTask {
             hook.on_ended(&session, &router).get().await;
         }
         for (_, hook) in &router.modules().session {
-            hook.after_end(&session, &router).get().await;
+            hook.after_end(&session, None, &router).get().await;
         }
         let is_awaited = is_handover || router.peers().drain() != Drain::No;
         let grace = if is_awaited && is_known {

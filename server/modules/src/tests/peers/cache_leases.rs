@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use cluster::NodeId;
 use meerkat_storage::StoreError;
-use tokio::time::sleep;
+use tokio::time::{Instant, sleep};
 
 use super::{JULIET, ROMEO};
 use crate::testing::{Client, TestCluster, TestServer, bare};
@@ -77,6 +77,21 @@ async fn change_outlasts_the_lease_of_a_node_that_misses_it() {
         until_exact(node).await;
         assert!(!has_old_list(node), "fault {number}");
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn no_node_holds_a_lease_while_one_is_down() {
+    let (cluster, _romeo) = cluster_with_lease().await;
+    let node = &cluster.nodes[2];
+    cluster.partition(&[1]);
+    sleep(Duration::from_secs(2)).await;
+    for _ in 0..300 {
+        let is_exact = node.router.is_exact_since(Instant::now());
+        assert!(!is_exact, "the partitioned node can still write");
+        sleep(Duration::from_millis(400)).await;
+    }
+    cluster.network.heal();
+    until_exact(node).await;
 }
 
 #[tokio::test(start_paused = true)]
