@@ -104,8 +104,9 @@ impl Ledger {
     /// Restarts the app of this phone, which calls `end_start` afterwards.
     pub fn restart(&mut self, phone: usize) {
         self.starts_in_flight += 1;
-        self.phones[phone].state = State::Finishing;
-        self.phones[phone].online_for.end = self.next_exchange;
+        let entry = &mut self.phones[phone];
+        entry.state = State::Finishing;
+        entry.online_for.end = entry.online_for.end.min(self.next_exchange);
         self.start_if_finished(phone);
     }
 
@@ -182,6 +183,8 @@ impl Ledger {
             let is_optional = from_room && !self.phones[phone].online_for.contains(&id.exchange);
             if !is_optional && id.exchange >= self.first_unexpired {
                 self.tally.faults.duplicated += 1;
+                self.tally
+                    .describe(phone, format_args!("{:?} arrived again", id.part));
             }
             return None;
         };
@@ -306,5 +309,24 @@ impl Exchange {
         self.await_message(phone, marker);
         self.awaited.push((phone, Part::Position));
         Some(marker)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn first_start_may_receive_a_group_message_that_is_in_flight() {
+        let (commands, _received) = mpsc::channel(8);
+        let mut ledger = Ledger::new(Population::SMALLEST, &vec![commands; ROOM_MEMBERS]);
+        (1..ROOM_MEMBERS).for_each(|phone| ledger.set_online(phone));
+        let id = ledger.begin_exchange(Kind::Group, Instant::now()).unwrap();
+        ledger.begin_start();
+        ledger.arrived(0, id, true);
+        assert_eq!(ledger.tally.faults.duplicated, 0);
+        ledger.arrived(1, id, true);
+        ledger.arrived(1, id, true);
+        assert_eq!(ledger.tally.faults.duplicated, 1);
     }
 }
