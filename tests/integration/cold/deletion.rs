@@ -11,15 +11,6 @@ use xmpp_core::BareJid;
 
 use crate::cold::fixture::*;
 
-async fn remove(fixture: &Fixture, jid: &str) {
-    let jid = BareJid::parse(jid).expect("an address");
-    fixture
-        .cold
-        .write(Write::RemoveAccount { jid })
-        .await
-        .expect("removes");
-}
-
 #[tokio::test]
 async fn a_removed_account_leaves_no_entry_in_any_file() {
     for kind in BOTH {
@@ -41,7 +32,7 @@ async fn a_removed_account_leaves_no_entry_in_any_file() {
                 .iter()
                 .any(|entry| entry.owner == fixture.romeo)
         );
-        remove(&fixture, ROMEO).await;
+        fixture.remove_account(ROMEO).await;
         assert_eq!(
             all(
                 &*fixture.cold,
@@ -86,7 +77,7 @@ async fn a_removed_account_leaves_no_entry_in_any_file() {
         );
 
         // Deleting Juliet removes the rest.
-        remove(&fixture, JULIET).await;
+        fixture.remove_account(JULIET).await;
         fixture.clean_up().await;
         let (objects, known) = fixture.objects().await;
         assert!(

@@ -101,6 +101,12 @@ impl Fixture {
             .expect("tidies")
     }
 
+    pub async fn remove_account(&self, jid: &str) {
+        let jid = BareJid::parse(jid).expect("an address");
+        let removed = self.cold.write(Write::RemoveAccount { jid }).await;
+        removed.expect("removes");
+    }
+
     pub async fn catalogue(&self) -> Vec<ColdFile> {
         let catalogue = self.store.catalogue().expect("it has one");
         catalogue.cold_files(0, false, 9_999).await.expect("reads")

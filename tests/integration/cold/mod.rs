@@ -6,3 +6,4 @@ mod deletion;
 mod faults;
 mod fixture;
 mod paging;
+mod races;

@@ -228,12 +228,7 @@ async fn second_server_reads_the_same_cold_pages() {
         .await,
         expected
     );
-    let jid = xmpp_core::BareJid::parse(ROMEO).expect("an address");
-    fixture
-        .cold
-        .write(meerkat_storage::Write::RemoveAccount { jid })
-        .await
-        .expect("removes");
+    fixture.remove_account(ROMEO).await;
     assert!(fixture.clean_up().await.rewritten >= 3);
     // The second server has cached blocks of deleted files, and must read the new files.
     assert_eq!(

@@ -191,7 +191,8 @@ impl TieredStore {
             file: file.clone(),
             parts: written.parts,
         };
-        Ok(self.apply_with_lease(turn, change).await?.then_some(file))
+        let added = self.commit_file(turn, &file.place, change).await?;
+        Ok(added.then_some(file))
     }
 
     /// Writes a file to a new location and verifies it by reading it back. The file is not added to
@@ -227,6 +228,26 @@ impl TieredStore {
                 "{place}: the data read back differs from the data written"
             )))
         }
+    }
+
+    /// Applies the change that enters the new file at `place` in the catalogue. Returns false if
+    /// another node holds the lease.
+    ///
+    /// A conflict means that the file contains entries that were deleted while it was written. It
+    /// is then due for deletion at once, instead of after the grace period.
+    pub(super) async fn commit_file(
+        &self,
+        turn: &mut JobLease,
+        place: &str,
+        change: ColdChange,
+    ) -> Result<bool, StoreError> {
+        let committed = self.apply_with_lease(turn, change).await;
+        if matches!(committed, Err(StoreError::Conflict(_))) {
+            let place = place.to_owned();
+            self.apply_with_lease(turn, ColdChange::Note { place, due: 0 })
+                .await?;
+        }
+        committed
     }
 
     /// Applies a change under the lease. Returns false if another node holds the lease.

@@ -96,10 +96,9 @@ impl TieredStore {
         };
         let old = file.place.clone();
         let file = catalogue_entry(&written, ColdFile { place, ..file });
-        if self
-            .apply_with_lease(turn, ColdChange::Swap { file })
-            .await?
-        {
+        let new = file.place.clone();
+        let swap = ColdChange::Swap { file };
+        if self.commit_file(turn, &new, swap).await? {
             tidied.rewritten += 1;
             self.blocks.evict(&old);
         }
