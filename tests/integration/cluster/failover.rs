@@ -68,11 +68,12 @@ fn retry_on_another_node(nodes: ProcessCluster, fault: Fault) {
     romeo.read_until("h='1'");
     romeo.send("</stream:stream>");
     romeo.rest();
-    // The node can go out of service, and close the first stream, before the commit is in doubt.
+    // These happen in either order. If the database returned between them, the node could report
+    // that it is ready, and go out of service afterwards.
     until_logged(&cut_off, "the outcome of a commit is unknown");
+    until_logged(&cut_off, "this node is out of service");
     proxy.route(Route::To(port));
     until_logged(&cut_off, "resolved an in-doubt commit");
-    // The node has been out of service without its database.
     cut_off.started();
     let mut romeo = managed(&cut_off, "romeo", "third");
     romeo.send(&message("the end"));
