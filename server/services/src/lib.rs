@@ -11,6 +11,7 @@ pub mod acme;
 pub mod admin_tokens;
 pub mod archive;
 pub mod bytestreams;
+pub mod conversation;
 pub mod devices;
 pub mod domains;
 pub mod events;

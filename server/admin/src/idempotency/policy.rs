@@ -1,7 +1,7 @@
 //! Decides how each stanza uses a key.
 
 use meerkat_router::Router;
-use meerkat_services::archive::reference::may_be_retraction;
+use meerkat_services::conversation::reference::may_be_retraction;
 use xmpp_core::{Kind, Stanza, Type, ns};
 
 /// Returns whether the router or a room stores the key of this stanza.

@@ -2,7 +2,7 @@
 
 use meerkat_base::time::Millis;
 use meerkat_modules::imported::{self, ImportedRoom, OccupantIds};
-use meerkat_services::archive::reference::may_be_retraction;
+use meerkat_services::conversation::reference::may_be_retraction;
 use meerkat_sources::record::{ArchiveSummary, ArchivedMessage};
 use meerkat_sources::{ArchivePosition, ArchiveRead, Location, Loss, Source, SourceError};
 use meerkat_storage::NewMessage;

@@ -11,8 +11,9 @@ use meerkat_router::hooks::{
 };
 use meerkat_router::session::{Delivery, Session};
 use meerkat_router::{Router, StanzaIds};
+use meerkat_services::conversation::MessageKind;
 use meerkat_services::events::{
-    BestEffortEvent, BestEffortEvents, MessageKind, MessageSummary, PresenceSummary, PushDetails,
+    BestEffortEvent, BestEffortEvents, MessageSummary, PresenceSummary, PushDetails,
 };
 use smallvec::SmallVec;
 use xmpp_core::{BareJid, Kind, Stanza, Type, ns};

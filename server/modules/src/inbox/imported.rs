@@ -2,7 +2,7 @@
 //! so the imported archive alone would show a read conversation as unread.
 
 use meerkat_base::time::Millis;
-use meerkat_services::archive::reference::Reference;
+use meerkat_services::conversation::reference::Reference;
 use meerkat_storage::inbox::{CONVERSATION_SETTINGS, ConversationSettings, ReadMark};
 use meerkat_storage::records::encode;
 use meerkat_storage::{AccountNumber, MessageId, Write};

@@ -5,7 +5,7 @@
 use std::collections::{HashMap, HashSet};
 
 use meerkat_base::time::Millis;
-use meerkat_services::archive::reference::{Reference, has_content, is_tombstone, sender_ids};
+use meerkat_services::conversation::reference::{Reference, has_content, is_tombstone, sender_ids};
 use meerkat_storage::MessageId;
 use xmpp_core::{BareJid, Stanza};
 

@@ -19,8 +19,8 @@ use meerkat_router::hooks::{
 };
 use meerkat_router::storable::is_archived;
 use meerkat_router::{Router, retry_later_error};
-use meerkat_services::archive::reference::{RETRACTION_BY_STANZA_ID, may_be_edit};
 use meerkat_services::archive::{self, ArchiveQueries, ArchiveSource, MAM_1};
+use meerkat_services::conversation::reference::{RETRACTION_BY_STANZA_ID, may_be_edit};
 use meerkat_storage::archive::RemoteJidHash;
 use xmpp_core::{Jid, Kind, StanzaError, ns};
 

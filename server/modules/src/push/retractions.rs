@@ -9,7 +9,7 @@ use std::num::NonZeroUsize;
 
 use lru::LruCache;
 use meerkat_base::time::Millis;
-use meerkat_services::archive::reference::may_be_retraction;
+use meerkat_services::conversation::reference::may_be_retraction;
 use parking_lot::Mutex;
 use xmpp_core::{BareJid, Stanza};
 

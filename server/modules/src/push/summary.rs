@@ -7,7 +7,7 @@ use meerkat_base::time::Millis;
 use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::account_cache::privacy::Traffic;
 use meerkat_router::storable::{FORWARDED_MENTIONS, JINGLE_MESSAGE, JINGLE_MESSAGE_1};
-use meerkat_services::archive::reference::{Reference, may_be_retraction};
+use meerkat_services::conversation::reference::{Reference, may_be_retraction};
 use meerkat_storage::MessageId;
 use xmpp_core::{BareJid, ChildRef, Element, Jid, Kind, Stanza, Type, ns};
 

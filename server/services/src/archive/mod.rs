@@ -5,7 +5,6 @@ mod page;
 mod position;
 mod queries;
 mod query;
-pub mod reference;
 pub mod retention;
 mod room_pages;
 pub mod rsm;

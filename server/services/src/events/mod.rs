@@ -46,8 +46,8 @@ pub use best_effort::BestEffortEvents;
 pub use cursors::SinkError;
 use cursors::{Cursors, SinkProgress};
 pub use format::{
-    BestEffortEvent, EventFormatter, MessageKind, MessageSummary, PresenceSummary, PushDetails,
-    RoomChange, RoomSettings, SCHEMA, report_event,
+    BestEffortEvent, EventFormatter, MessageSummary, PresenceSummary, PushDetails, RoomChange,
+    RoomSettings, SCHEMA, report_event,
 };
 pub use relay_leases::RelayLeases;
 pub use status::{PipelineStatus, SinkStatus};

@@ -8,7 +8,7 @@ use meerkat_config::HostedService;
 use meerkat_modules::{Conversation, ConversationPage, Conversations, LastMessage, Recency};
 use meerkat_router::account_cache::AccountInfo;
 use meerkat_services::accounts::AccountError;
-use meerkat_services::archive::reference::{CORRECTION, has_content};
+use meerkat_services::conversation::reference::{CORRECTION, has_content};
 use meerkat_storage::{Account, MessageId};
 use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;

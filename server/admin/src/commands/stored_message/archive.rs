@@ -7,7 +7,7 @@ use std::time::Duration;
 use meerkat_base::time::Millis;
 use meerkat_modules::muc::operator;
 use meerkat_services::archive::former_ids::IdLookup;
-use meerkat_services::archive::reference::{Reference, has_content, is_tombstone, sender_ids};
+use meerkat_services::conversation::reference::{Reference, has_content, is_tombstone, sender_ids};
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{AccountNumber, MessageId, RemoteJidHash, StoredMessage};
 use tokio::time::Instant;

@@ -1,7 +1,7 @@
 //! `message edit`: sends a correction (XEP-0308) in the name of a message's author.
 
 use meerkat_modules::muc::author::Author;
-use meerkat_services::archive::reference::{CORRECTION, is_retraction, is_tombstone};
+use meerkat_services::conversation::reference::{CORRECTION, is_retraction, is_tombstone};
 use serde::{Deserialize, Serialize};
 use xmpp_core::{ChildRef, Element, Stanza, ns};
 

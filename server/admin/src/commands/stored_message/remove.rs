@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use meerkat_modules::tombstone_payload;
-use meerkat_services::archive::reference::is_tombstone;
+use meerkat_services::conversation::reference::is_tombstone;
 use meerkat_storage::Write;
 use serde::{Deserialize, Serialize};
 use xmpp_core::date::{format_utc, parse_utc};

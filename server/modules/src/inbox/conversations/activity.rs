@@ -1,7 +1,7 @@
 //! The state of one conversation as far as its archive shows it.
 
 use meerkat_base::time::Millis;
-use meerkat_services::archive::reference::Reference;
+use meerkat_services::conversation::reference::Reference;
 use meerkat_storage::inbox::ConversationSettings;
 use meerkat_storage::{AccountNumber, MessageId};
 use serde::{Deserialize, Serialize};

@@ -2,7 +2,7 @@
 
 use meerkat_base::future::Fut;
 use meerkat_router::stanza_error;
-use meerkat_services::archive::reference::sender_ids;
+use meerkat_services::conversation::reference::sender_ids;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::inbox::{CONVERSATION_SETTINGS, ConversationSettings, ReadMark};
 use meerkat_storage::records::Collection;

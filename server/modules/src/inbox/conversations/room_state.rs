@@ -1,7 +1,7 @@
 //! Computes a room's last message and unread count, from an earlier result where possible.
 
 use meerkat_base::time::Millis;
-use meerkat_services::archive::reference::Reference;
+use meerkat_services::conversation::reference::Reference;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{MessageId, StoreError};
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use meerkat_services::archive::reference::Reference;
+use meerkat_services::conversation::reference::Reference;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{AccountNumber, MessageId, RemoteJidHash, StoreError, StoredMessage};
 use xmpp_core::{BareJid, Jid, Stanza, ns};

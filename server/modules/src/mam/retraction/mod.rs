@@ -19,7 +19,7 @@ use meerkat_router::account_cache::privacy::Traffic;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder};
 use meerkat_router::hooks::{MaybeReady, OnReceived, OnSent, RoutedStanza, Verdict};
 use meerkat_router::{Router, retry_later_error};
-use meerkat_services::archive::reference::{Reference, is_retraction, may_be_edit};
+use meerkat_services::conversation::reference::{Reference, is_retraction, may_be_edit};
 use meerkat_storage::{StoreError, Write};
 use tokio::sync::Semaphore;
 use tokio::time::{sleep, timeout};

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use meerkat_base::time::Millis;
 use meerkat_router::{Router, StanzaIds};
-use meerkat_services::archive::reference::{CORRECTION, Reference, is_tombstone, sender_ids};
+use meerkat_services::conversation::reference::{CORRECTION, Reference, is_tombstone, sender_ids};
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{AccountNumber, MessageId, RemoteJidHash, StoreError, StoredMessage};
 use tokio::sync::Semaphore;

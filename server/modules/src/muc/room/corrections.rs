@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 
 use ahash::HashSet;
-use meerkat_services::archive::reference::CORRECTION;
+use meerkat_services::conversation::reference::CORRECTION;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{MessageId, RemoteJidHash};
 use xmpp_core::{BareJid, Element, StanzaError, ns};

@@ -1,7 +1,7 @@
 //! Service discovery for a room (sections 6.4, 6.5 and 7.12).
 
 use meerkat_router::storable::FORWARDED_MENTIONS;
-use meerkat_services::archive::reference::RETRACTION_BY_STANZA_ID;
+use meerkat_services::conversation::reference::RETRACTION_BY_STANZA_ID;
 use xmpp_core::forms::{self, boolean_field, field, text_field, value};
 use xmpp_core::{Element, StanzaError, ns};
 

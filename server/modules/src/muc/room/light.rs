@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use meerkat_router::storable::LIGHT_AFFILIATIONS;
-use meerkat_services::archive::reference::RETRACTION_BY_STANZA_ID;
+use meerkat_services::conversation::reference::RETRACTION_BY_STANZA_ID;
 use xmpp_core::{BareJid, Element, Jid, Kind, Stanza, StanzaError, Type, ns};
 
 use super::message::new_message;

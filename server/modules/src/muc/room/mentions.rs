@@ -7,7 +7,7 @@ use meerkat_base::task::Task;
 use meerkat_router::forwarded;
 use meerkat_router::hooks::{RoomMembers, RoomMessage};
 use meerkat_router::storable::FORWARDED_MENTIONS;
-use meerkat_services::archive::reference::may_be_retraction;
+use meerkat_services::conversation::reference::may_be_retraction;
 use meerkat_storage::{StoreError, StoredMessage};
 use xmpp_core::{BareJid, ChildRef, Element, Jid, Stanza, Type, ns};
 

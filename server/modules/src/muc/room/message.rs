@@ -6,7 +6,7 @@ use std::sync::Arc;
 use meerkat_router::storable::{enforce_archiving, forbids_storing, is_worth_archiving};
 use meerkat_router::{retry_later_error, stanza_error};
 use meerkat_services::archive::ArchiveVersion;
-use meerkat_services::archive::reference::{self, CORRECTION, FASTENING};
+use meerkat_services::conversation::reference::{self, CORRECTION, FASTENING};
 use meerkat_storage::idempotency::NewKey;
 use meerkat_storage::{MessageId, NewMessage, SaveCondition, StoreError};
 use xmpp_core::{ChildRef, Jid, Kind, Stanza, StanzaError, Type, ns};

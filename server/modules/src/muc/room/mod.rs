@@ -49,7 +49,7 @@ use meerkat_base::time::Millis;
 use meerkat_config::Config;
 use meerkat_router::Router;
 use meerkat_services::archive::ArchiveVersion;
-use meerkat_services::archive::reference::FASTENING;
+use meerkat_services::conversation::reference::FASTENING;
 use meerkat_storage::{AccountNumber, Capability, Fence};
 use meerkat_telemetry::limit::LimitKind;
 use smallvec::SmallVec;

@@ -3,7 +3,7 @@
 //! contains both forms.
 
 use meerkat_base::random::random_id;
-use meerkat_services::archive::reference::FASTENING;
+use meerkat_services::conversation::reference::FASTENING;
 use meerkat_storage::StoreError;
 use xmpp_core::{Element, Stanza, StanzaError, Type, ns};
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use meerkat_router::StanzaIds;
 use meerkat_services::archive::former_ids::IdLookup;
-use meerkat_services::archive::reference::Reference;
+use meerkat_services::conversation::reference::Reference;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{MessageId, RoomWrite};
 use xmpp_core::{BareJid, Element, Stanza, StanzaError, date, ns};

@@ -8,70 +8,23 @@ use xmpp_core::{Element, Jid, Stanza, Type, ns};
 use super::super::head::{bare, unescaped};
 use super::super::json::{Members, Object};
 use super::truncate_with_ellipsis;
-use crate::archive::reference::{Reference, has_content};
+use crate::conversation::MessageKind;
 
-/// The purpose of a message: the fields `kind` and `target_id`.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum MessageKind {
-    /// An ordinary message.
-    Message,
-    /// A message from a room itself, or from a domain.
-    System,
-    /// The announcement of a change to the members of a MUC Light room.
-    Membership,
-    /// A correction (XEP-0308) of the message with this ID.
-    Edit(String),
-    /// A retraction (XEP-0424, XEP-0425) of the message with this ID.
-    Removal(String),
-    /// A reaction (XEP-0444) to the message with this ID.
-    Reaction(String),
-    /// A read marker (XEP-0333) for the message with this ID.
-    Read(String),
-    /// A delivery receipt (XEP-0184, XEP-0333) for the message with this ID.
-    Receipt(String),
-}
-
-impl MessageKind {
-    /// Classifies a message. `is_in_room` means that a room of this server has accepted it.
-    pub fn of(stanza: &Stanza, is_in_room: bool) -> MessageKind {
-        let limited = |id: &str| truncate_with_ellipsis(id).into_owned();
-        match Reference::of(stanza) {
-            Some(Reference::Correction(id)) => return MessageKind::Edit(limited(&id)),
-            Some(Reference::Retraction(id)) => return MessageKind::Removal(limited(&id)),
-            Some(Reference::Reaction(id)) => return MessageKind::Reaction(limited(&id)),
-            Some(Reference::Displayed(id)) => return MessageKind::Read(limited(&id)),
-            None => {}
-        }
-        let receipt = |namespace| stanza.payload.attribute_of("received", namespace, "id");
-        let is_system = |from: &Jid| from.local().is_none() || (is_in_room && from.is_bare());
-        if !has_content(stanza)
-            && let Some(id) = receipt(ns::RECEIPTS).or_else(|| receipt(ns::CHAT_MARKERS))
-        {
-            MessageKind::Receipt(limited(&id))
-        } else if !stanza.from.as_ref().is_some_and(is_system) {
-            MessageKind::Message
-        } else if is_in_room && stanza.payload.has("x", LIGHT_AFFILIATIONS) {
-            MessageKind::Membership
-        } else {
-            MessageKind::System
-        }
-    }
-
-    pub(super) fn write_fields(&self, event: &mut Object) {
-        let (name, target) = match self {
-            MessageKind::Message => ("message", None),
-            MessageKind::System => ("system", None),
-            MessageKind::Membership => ("membership", None),
-            MessageKind::Edit(id) => ("edit", Some(id)),
-            MessageKind::Removal(id) => ("removal", Some(id)),
-            MessageKind::Reaction(id) => ("reaction", Some(id)),
-            MessageKind::Read(id) => ("read", Some(id)),
-            MessageKind::Receipt(id) => ("receipt", Some(id)),
-        };
-        event.text("kind", name);
-        if let Some(id) = target {
-            event.text("target_id", id);
-        }
+/// Writes the fields `kind` and `target_id`.
+pub(super) fn write_kind(kind: &MessageKind, event: &mut Object) {
+    let (name, target) = match kind {
+        MessageKind::Message => ("message", None),
+        MessageKind::System => ("system", None),
+        MessageKind::Membership => ("membership", None),
+        MessageKind::Edit(id) => ("edit", Some(id)),
+        MessageKind::Removal(id) => ("removal", Some(id)),
+        MessageKind::Reaction(id) => ("reaction", Some(id)),
+        MessageKind::Read(id) => ("read", Some(id)),
+        MessageKind::Receipt(id) => ("receipt", Some(id)),
+    };
+    event.text("kind", name);
+    if let Some(id) = target {
+        event.text("target_id", &truncate_with_ellipsis(id));
     }
 }
 
@@ -94,7 +47,7 @@ pub(super) fn describe(stanza: &Stanza, event: &mut Object) -> Members {
         event.text("sender", from);
     }
     let kind = MessageKind::of(stanza, is_in_room);
-    kind.write_fields(event);
+    write_kind(&kind, event);
 
     let mut content = Object::new(stanza.payload.len_bytes());
     content.text_or_null("body", body(stanza).as_deref());

@@ -21,7 +21,6 @@ use xmpp_core::{BareJid, Jid, Stanza};
 
 use super::head::{bare, head};
 use super::json::{JsonString, Members, Object};
-pub use content::MessageKind;
 pub use push::PushDetails;
 pub use report::report_event;
 pub use room::{RoomChange, RoomSettings};

@@ -3,7 +3,8 @@
 use std::sync::Arc;
 
 use super::super::json::Object;
-use super::MessageKind;
+use super::content::write_kind;
+use crate::conversation::MessageKind;
 
 /// The part of a push event that is the same for all recipients of a message.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -18,7 +19,7 @@ pub struct PushDetails {
 
 impl PushDetails {
     pub(super) fn write_fields(&self, event: &mut Object, with_body: bool) {
-        self.kind.write_fields(event);
+        write_kind(&self.kind, event);
         event.text_or_null("stanza_id", self.stanza_id.as_deref());
         if with_body {
             event.text_or_null("body", self.body.as_deref());

@@ -6,6 +6,7 @@ use smallvec::smallvec;
 use xmpp_core::{Element, Stanza, Type, ns};
 
 use super::*;
+use crate::conversation::MessageKind;
 
 const SENT: Role = Role {
     waits: false,
