@@ -70,7 +70,7 @@ async def foreign_names(server, peer):
     assert f"from='{room}/Anna work'" in await message(ours, "thanks")
 
 
-@short
+@long
 async def names_that_only_stringprep_allows():
     server, *peers = await asyncio.gather(Meerkat(OPEN).start(), Prosody().start(), Ejabberd().start())
     await asyncio.gather(*(foreign_names(server, peer) for peer in peers))

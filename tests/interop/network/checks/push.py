@@ -126,7 +126,7 @@ async def a_burst_of_notifications_shares_one_connection():
     assert {(await services.script.expect(device=phone.user))["connections"] for phone in phones} == {1}
 
 
-@short
+@long
 async def retries_follow_the_push_services_answer():
     services = await Services().start()
     server = await Meerkat(services.settings).start()

@@ -11,7 +11,7 @@ from wire import SM, Scripted, chat
 PING = "<ping xmlns='urn:xmpp:ping'/>"
 
 
-@short
+@long
 async def sender_log_and_status_have_the_same_reason():
     server = await Meerkat('s2s.connect_seconds = 10\ns2s.remote = [{ domain = "*.spam.example", policy = "refuse" }]').start()
     juliet, inside = await client(server), Scripted()
@@ -39,7 +39,7 @@ async def sender_log_and_status_have_the_same_reason():
     await juliet.expect("<presence", "remote-server-not-found")
 
 
-@short
+@long
 async def an_error_waits_for_a_sender_who_has_left():
     server = await Meerkat("s2s.connect_seconds = 15\ns2s.waiting_messages = 2\ns2s.new_domains_per_hour = 1").start()
     juliet, away = await client(server), Scripted()

@@ -11,7 +11,7 @@ from wire import Scripted, chat, context
 PING = "<ping xmlns='urn:xmpp:ping'/>"
 
 
-@short
+@long
 async def a_failed_query_for_direct_tls_does_not_prevent_the_fallback():
     peer, unknown = await Scripted().start(), await Scripted().start()
     failing = [f"_xmpps-server._tcp.{peer.domain}", "_xmpps-server._tcp.direct-only.example",

@@ -209,7 +209,7 @@ async def a_replaced_bosh_session_is_told_why():
         has(await second.post(), "remote-stream-error", "<conflict")
 
 
-@short
+@long
 async def empty_bosh_requests_are_keepalives():
     server = await Meerkat("c2s.ping_after_seconds = 10").start()
     async with http() as session:
