@@ -54,7 +54,6 @@ mod upload;
 mod vcard;
 mod vcard4;
 mod version;
-mod xmpp_uri;
 
 pub use mam::tombstone_payload;
 

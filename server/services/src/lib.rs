@@ -25,3 +25,4 @@ pub mod size_limited_lru;
 pub mod spam;
 pub mod turn;
 pub mod uploads;
+pub mod xmpp_uri;

@@ -170,7 +170,6 @@ const SHARED_MODULES: &[&str] = &[
     "caps::cache",
     "inbox::unread",
     "vcard::{COLLECTION, KEY}",
-    "xmpp_uri",
 ];
 
 #[test]

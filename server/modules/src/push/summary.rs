@@ -8,11 +8,11 @@ use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::account_cache::privacy::Traffic;
 use meerkat_router::storable::{FORWARDED_MENTIONS, JINGLE_MESSAGE, JINGLE_MESSAGE_1};
 use meerkat_services::conversation::reference::{Reference, may_be_retraction};
+use meerkat_services::xmpp_uri;
 use meerkat_storage::MessageId;
 use xmpp_core::{BareJid, ChildRef, Element, Jid, Kind, Stanza, Type, ns};
 
 use super::read::MessageIds;
-use crate::xmpp_uri;
 
 /// Length of the body prefix that is kept and searched for a nick.
 const BODY_CHARACTERS: usize = 1_000;

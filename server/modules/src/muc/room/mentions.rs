@@ -8,6 +8,7 @@ use meerkat_router::forwarded;
 use meerkat_router::hooks::{RoomMembers, RoomMessage};
 use meerkat_router::storable::FORWARDED_MENTIONS;
 use meerkat_services::conversation::reference::may_be_retraction;
+use meerkat_services::xmpp_uri;
 use meerkat_storage::{StoreError, StoredMessage};
 use xmpp_core::{BareJid, ChildRef, Element, Jid, Stanza, Type, ns};
 
@@ -17,7 +18,6 @@ use crate::muc::blocked::BlockedAuthors;
 use crate::muc::log::Message;
 use crate::muc::nick;
 use crate::muc::record::Member;
-use crate::xmpp_uri;
 
 /// Maximum number of mentions processed per message.
 const MAX_MENTIONS: usize = 16;

@@ -1,4 +1,4 @@
-//! Reads the JID of an `xmpp:` URI or IRI (RFC 5122).
+//! Reads and writes the JID of an `xmpp:` URI or IRI (RFC 5122).
 
 use meerkat_base::percent;
 use xmpp_core::Jid;
@@ -16,6 +16,15 @@ pub fn candidate_jids(uri: &str) -> impl Iterator<Item = Jid> {
         .and_then(|rest| Jid::parse(rest).ok())
         .filter(|jid| Some(jid) != decoded.as_ref());
     decoded.into_iter().chain(literal)
+}
+
+/// Returns the URI of a JID.
+pub fn of(jid: &Jid) -> String {
+    let local = jid.local().map(|local| percent::encode(local) + "@");
+    let resource = jid.resource().map(percent::encode);
+    let resource = resource.map(|resource| format!("/{resource}"));
+    let (local, resource) = (local.unwrap_or_default(), resource.unwrap_or_default());
+    format!("xmpp:{local}{}{resource}", jid.domain())
 }
 
 /// Decodes the part after the scheme. It is split before it is decoded, so that `%2F` and `%40` are
