@@ -63,7 +63,7 @@ fn frames(limits: Limits, stream: &[u8], piece: usize) -> Vec<String> {
 
 fn describe(frame: &Frame, limits: Limits) -> String {
     if let Frame::Stanza(stanza) = frame {
-        assert!(stanza.payload.len_bytes() <= limits.stanza_bytes);
+        assert!(stanza.payload.len_bytes() <= limits.canonical_bytes());
         let written = write(stanza);
         let again = Stanza::read(&written).expect("failed to parse our own output");
         assert_eq!(write(&again), written, "canonical bytes are stable");

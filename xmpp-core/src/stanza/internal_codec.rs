@@ -15,6 +15,7 @@ use smallvec::SmallVec;
 use super::payload::Child;
 use super::{Kind, Payload, Stanza, Type};
 use crate::jid::Jid;
+use crate::xml::repair;
 
 const KINDS: [Kind; 3] = [Kind::Message, Kind::Presence, Kind::Iq];
 /// The indices are part of the encoding, so append new types at the end.
@@ -69,7 +70,8 @@ impl Stanza {
     /// Decodes exactly one stanza written by `encode_internal`. The payload shares `bytes`.
     ///
     /// Use it only for trusted input: it checks the children's offsets and UTF-8, but not that they
-    /// are well-formed XML.
+    /// are well-formed XML. Names that an older node has accepted, but that would break a
+    /// recipient's parser, are repaired.
     pub fn decode_internal(mut bytes: Bytes) -> Option<Stanza> {
         let tag = bytes.try_get_u8().ok()?;
         let present = bytes.try_get_u8().ok()?;
@@ -103,7 +105,7 @@ impl Stanza {
         } else {
             None
         };
-        let payload = payload(bytes)?;
+        let payload = repair(payload(bytes)?);
         Some(Stanza {
             kind,
             type_,

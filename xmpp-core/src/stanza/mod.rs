@@ -250,10 +250,16 @@ impl Stanza {
     }
 
     /// Parses one complete stanza, with or without `xmlns='jabber:client'`, for example from
-    /// storage, the command line or a test. Validates everything but the size. A stanza that would
-    /// get a stanza error on a stream fails here.
+    /// storage or a test. Validates everything but the size. Names that would break a recipient's
+    /// parser are repaired; any other stanza that would get a stanza error on a stream fails here.
     pub fn read(xml: &[u8]) -> Result<Stanza, StreamError> {
         crate::xml::read_stanza(xml)
+    }
+
+    /// Like [`Stanza::read`], for a user's input: it fails instead of repairing, and if the stanza
+    /// grows beyond what a stream with the limit `stanza_bytes` would forward.
+    pub fn read_input(xml: &[u8], stanza_bytes: usize) -> Result<Stanza, StreamError> {
+        crate::xml::read_input(xml, stanza_bytes)
     }
 }
 

@@ -8,12 +8,12 @@
 
 use smallvec::SmallVec;
 
-use super::escape;
 use super::scope::NamespaceId;
 use super::tokens::{Attribute, Start, Text, Token, Tokens};
+use super::{Fault, escape};
 use crate::stanza::Payload;
 use crate::stanza::payload::Child;
-use crate::stream_error::{Exceeded, StreamError};
+use crate::stream_error::StreamError;
 
 pub struct Canonical<'o> {
     out: &'o mut Vec<u8>,
@@ -43,7 +43,8 @@ impl<'o> Canonical<'o> {
         }
     }
 
-    /// Writes all tokens up to the end of the enclosing element.
+    /// Writes all tokens up to the end of the enclosing element. If the output exceeds the limit,
+    /// this reports `Fault::Size` in `tokens`, and returns an empty payload.
     pub fn write(mut self, tokens: &mut Tokens) -> Result<Payload, StreamError> {
         while let Some(token) = tokens.next()? {
             match token {
@@ -60,7 +61,23 @@ impl<'o> Canonical<'o> {
             }
             // Expanding prefixes and escaping characters can make the output larger than the input.
             if self.out.len() > self.max_bytes {
-                return Err(StreamError::exceeded(Exceeded::Bytes));
+                return self.discard(tokens);
+            }
+        }
+        Err(StreamError::not_well_formed("an element that does not end"))
+    }
+
+    /// Validates the rest of the enclosing element, so that the stream can continue after it.
+    #[cold]
+    fn discard(&self, tokens: &mut Tokens) -> Result<Payload, StreamError> {
+        tokens.fault = Some(Fault::Size);
+        let mut depth = self.open.len();
+        while let Some(token) = tokens.next()? {
+            match token {
+                Token::Start(start) => depth += usize::from(!start.empty),
+                Token::End(_) if depth == 1 => return Ok(Payload::empty()),
+                Token::End(_) => depth -= 1,
+                Token::Text(_) | Token::Character(_) => {}
             }
         }
         Err(StreamError::not_well_formed("an element that does not end"))

@@ -11,6 +11,8 @@ const PLAIN_VALUE: u8 = 2;
 pub const NAME_START: u8 = 4;
 /// ASCII bytes that may occur in a name.
 pub const NAME: u8 = 8;
+/// Bytes that may occur in the path or query of a URI (RFC 3986 section 3.4), except `%` and `&`.
+pub const URI: u8 = 16;
 
 const CLASSES: [u8; 256] = {
     let mut classes = [0; 256];
@@ -31,6 +33,14 @@ const CLASSES: [u8; 256] = {
         }
         if byte.is_ascii_digit() || byte == b'-' || byte == b'.' {
             classes[at] |= NAME;
+        }
+        if byte.is_ascii_alphanumeric()
+            || matches!(
+                byte,
+                b'!' | b'$' | b'\''..=b'/' | b':' | b';' | b'=' | b'?' | b'@' | b'_' | b'~'
+            )
+        {
+            classes[at] |= URI;
         }
         at += 1;
     }

@@ -24,6 +24,24 @@ pub fn text(text: &str, out: &mut Vec<u8>) {
     }
 }
 
+/// Appends character data, as CDATA if that is shorter than escaping.
+pub(super) fn compact_text(content: &str, out: &mut Vec<u8>) {
+    let start = out.len();
+    text(content, out);
+    if out.len() - start <= content.len() + "<![CDATA[]]>".len() {
+        return;
+    }
+    // A section can contain neither its own end nor a carriage return.
+    let sections = content
+        .replace("]]>", "]]]]><![CDATA[>")
+        .replace('\r', "]]>&#xD;<![CDATA[");
+    let cdata = format!("<![CDATA[{sections}]]>");
+    if cdata.len() < out.len() - start && content.chars().all(chars::is_char) {
+        out.truncate(start);
+        out.extend_from_slice(cdata.as_bytes());
+    }
+}
+
 /// Appends an attribute value, escaped for use inside single quotes.
 pub fn value(value: &str, out: &mut Vec<u8>) {
     let mut rest = value;

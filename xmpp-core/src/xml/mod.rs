@@ -3,8 +3,9 @@
 //!
 //! - `scan` finds the end of each first-level element, using `input_buffer` and `lexer`.
 //! - `read` turns the element into a frame; `header` parses the stream header.
-//! - `tokens` splits it into validated tokens, using `tag`, `scope` and `chars`.
+//! - `tokens` splits it into validated tokens, using `tag`, `scope`, `uri` and `chars`.
 //! - `canonical` serializes payloads for forwarding.
+//! - `repair` makes payloads that earlier releases accepted safe to forward.
 //! - `element` is a small tree for XML that the server inspects or builds.
 //! - `escape` escapes text.
 //!
@@ -19,26 +20,30 @@ mod input_buffer;
 mod lexer;
 mod names;
 mod read;
+mod repair;
 mod scan;
 mod scope;
 mod tag;
 mod tokens;
+mod uri;
 
 use crate::ns;
 use crate::stanza::{Kind, Stanza};
 use crate::stanza_error::{Condition, StanzaError};
+use crate::stream_error::{StreamCondition, StreamError};
 
 pub use element::Element;
 pub use header::StreamHeader;
 pub use scan::Scanner;
 
-pub(crate) use read::read_stanza;
+pub(crate) use read::{read_input, read_stanza};
+pub(crate) use repair::repair;
 pub(crate) use tag::attribute_of;
 
 /// Limits on a peer's input. They are checked as bytes arrive, so they also limit memory use.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Limits {
-    /// Maximum size of a first-level element, both as received and in canonical form.
+    /// Maximum size of a first-level element as received. See also [`Limits::canonical_bytes`].
     pub stanza_bytes: usize,
     /// Maximum combined size of the XML declaration and the stream header.
     pub header_bytes: usize,
@@ -54,6 +59,10 @@ pub struct Limits {
 /// may allow a stack overflow.
 pub const DEPTH_MAX: usize = 1000;
 
+/// The size up to which escaping may enlarge a stanza. Prosody, ejabberd and this server accept 512
+/// KiB from other servers by default, which leaves room for addresses and `<forwarded/>`.
+const ENLARGED_MAX_BYTES: usize = 500_000;
+
 impl Default for Limits {
     fn default() -> Limits {
         Limits {
@@ -67,7 +76,8 @@ impl Default for Limits {
 }
 
 impl Limits {
-    /// Limits for input that this server wrote or has already checked. Only the depth is limited.
+    /// Limits for input that this server wrote or has already checked. Only the depth is limited,
+    /// and names that would break a recipient's parser are repaired.
     pub const TRUSTED: Limits = Limits {
         stanza_bytes: usize::MAX,
         header_bytes: usize::MAX,
@@ -75,6 +85,20 @@ impl Limits {
         depth: DEPTH_MAX,
         attributes: usize::MAX,
     };
+
+    /// Limits for a document from a user, whose size the caller has checked. libxml2 accepts 256
+    /// levels, some of which are needed to wrap a stanza.
+    const INPUT: Limits = Limits {
+        depth: 240,
+        ..Limits::TRUSTED
+    };
+
+    /// Returns the maximum size of a stanza's payload as it is forwarded. The canonical form has no
+    /// CDATA and no prefixes, so it can be larger than the input.
+    pub fn canonical_bytes(&self) -> usize {
+        let enlarged = self.stanza_bytes.saturating_mul(2).min(ENLARGED_MAX_BYTES);
+        self.stanza_bytes.max(enlarged)
+    }
 }
 
 /// A top-level unit of a stream.
@@ -115,7 +139,6 @@ impl Malformed {
             .as_ref()
             .is_some_and(|to| to.local().is_some());
         let text = match self.fault {
-            Fault::From => "'from' is not a valid JID",
             Fault::To if is_join && has_valid_account => {
                 "the nick is empty, too long, or has a character that is not allowed"
             }
@@ -123,10 +146,7 @@ impl Malformed {
             Fault::To if has_valid_account => {
                 "the resource in 'to' is empty, too long, or has a character that is not allowed"
             }
-            Fault::To => "'to' is not a valid JID",
-            Fault::Type => "'type' is missing or not valid for this kind of stanza",
-            Fault::Id => "an IQ must have an 'id'",
-            Fault::Children => "an IQ of type get or set must have exactly one child element",
+            fault => fault.description(),
         };
         let reply = self
             .stanza
@@ -140,7 +160,7 @@ impl Malformed {
     }
 }
 
-/// The invalid part of a stanza. If there are several, the first in this order is reported.
+/// The invalid part of a stanza. If there are several, one of an address is reported first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Fault {
     /// `from` is not a valid JID.
@@ -153,4 +173,44 @@ pub enum Fault {
     Id,
     /// An IQ of type get or set without exactly one child.
     Children,
+    /// A namespace name is not a URI reference. Expat or libxml2 would reject it.
+    Namespace,
+    /// A name is longer than libxml2 accepts.
+    LongName,
+    /// An element has `xml:id`, whose value must be unique in the recipient's whole stream.
+    XmlId,
+    /// The stanza exceeds [`Limits::canonical_bytes`] once it is escaped. Its payload is discarded.
+    Size,
+}
+
+impl Fault {
+    /// Returns a description for the sender.
+    pub fn description(self) -> &'static str {
+        match self {
+            Fault::From => "'from' is not a valid JID",
+            Fault::To => "'to' is not a valid JID",
+            Fault::Type => "'type' is missing or not valid for this kind of stanza",
+            Fault::Id => "an IQ must have an 'id'",
+            Fault::Children => "an IQ of type get or set must have exactly one child element",
+            Fault::Namespace => "a namespace name is not a valid URI",
+            Fault::LongName => "the name of an element or attribute is too long",
+            Fault::XmlId => "the attribute 'xml:id' is not allowed",
+            Fault::Size => {
+                "the stanza is too big once its text is escaped and its prefixes are expanded"
+            }
+        }
+    }
+
+    fn condition(self) -> Condition {
+        match self {
+            Fault::From | Fault::To => Condition::JidMalformed,
+            Fault::Type | Fault::Id | Fault::Children | Fault::Namespace => Condition::BadRequest,
+            Fault::LongName | Fault::XmlId | Fault::Size => Condition::PolicyViolation,
+        }
+    }
+
+    /// Returns the error for input that cannot be answered with a stanza error.
+    fn to_stream_error(self) -> StreamError {
+        StreamError::new(StreamCondition::BadFormat).with_text(self.description())
+    }
 }

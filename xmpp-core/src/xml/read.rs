@@ -9,12 +9,14 @@ use super::input_buffer::not_utf8;
 use super::scope::Scope;
 use super::tag::Value;
 use super::tokens::{Attribute, Start, Token, Tokens};
-use super::{Fault, Frame, Limits, Malformed};
+use super::{Fault, Frame, Limits, Malformed, repair};
 use crate::jid::Jid;
 use crate::ns;
 use crate::stanza::{Kind, Stanza, Type};
-use crate::stanza_error::Condition;
 use crate::stream_error::{StreamCondition, StreamError};
+
+/// The size of a start tag below which its growth by escaping is negligible.
+const SHORT_TAG_BYTES: usize = 1024;
 
 pub struct Read {
     pub frame: Frame,
@@ -47,7 +49,7 @@ pub fn frame<'a>(
     let has_normalized_resource = kind == Some(Kind::Presence)
         && raw_to(&tokens.attributes).is_some_and(has_unprepared_resource);
     let frame = match kind {
-        Some(kind) => stanza(kind, &start, &mut tokens, limits, scratch)?,
+        Some(kind) => stanza(kind, &start, &mut tokens, content, limits, scratch)?,
         None if start.name == "stream" && tokens.scope.uri(start.namespace) == ns::STREAM => {
             return Err(second_header());
         }
@@ -94,10 +96,25 @@ pub fn second_header() -> StreamError {
 
 /// Parses a standalone stanza, with or without `xmlns='jabber:client'`.
 pub(crate) fn read_stanza(xml: &[u8]) -> Result<Stanza, StreamError> {
+    standalone_stanza(xml, Limits::TRUSTED)
+}
+
+/// Like `read_stanza`, but refuses what that would repair.
+pub(crate) fn read_input(xml: &[u8], stanza_bytes: usize) -> Result<Stanza, StreamError> {
+    standalone_stanza(
+        xml,
+        Limits {
+            stanza_bytes,
+            ..Limits::INPUT
+        },
+    )
+}
+
+fn standalone_stanza(xml: &[u8], limits: Limits) -> Result<Stanza, StreamError> {
     let mut scope = Scope::new(usize::MAX);
     scope.declare("", Value::plain(ns::CLIENT))?;
     let text = standalone_text(xml)?;
-    let read = frame(text, scope, ns::CLIENT, Limits::TRUSTED, &mut Vec::new())?;
+    let read = frame(text, scope, ns::CLIENT, limits, &mut Vec::new())?;
     if read.length != text.len() {
         return Err(StreamError::not_well_formed(
             "unexpected data after the stanza",
@@ -105,10 +122,14 @@ pub(crate) fn read_stanza(xml: &[u8]) -> Result<Stanza, StreamError> {
     }
     match read.frame {
         Frame::Stanza(stanza) => Ok(stanza),
-        Frame::Malformed(malformed) => {
-            Err(StreamError::new(StreamCondition::BadFormat)
-                .with_text(malformed.condition.as_str()))
-        }
+        Frame::Malformed(Malformed {
+            condition, fault, ..
+        }) => Err(match fault {
+            Fault::Namespace | Fault::LongName | Fault::XmlId | Fault::Size => {
+                fault.to_stream_error()
+            }
+            _ => StreamError::new(StreamCondition::BadFormat).with_text(condition.as_str()),
+        }),
         _ => Err(StreamCondition::UnsupportedStanzaType.into()),
     }
 }
@@ -129,13 +150,26 @@ fn stanza(
     kind: Kind,
     start: &Start,
     tokens: &mut Tokens,
+    content: &str,
     limits: Limits,
     scratch: &mut Vec<u8>,
 ) -> Result<Frame, StreamError> {
     let (mut stanza, mut fault) = envelope(kind, &tokens.attributes, &limits);
+    let mut max_bytes = limits.canonical_bytes();
+    if tokens.position() > SHORT_TAG_BYTES {
+        max_bytes = room_for_payload(&mut stanza, max_bytes, tokens);
+    }
     if !start.empty {
-        stanza.payload =
-            Canonical::new(start.namespace, scratch, limits.stanza_bytes).write(tokens)?;
+        stanza.payload = Canonical::new(start.namespace, scratch, max_bytes).write(tokens)?;
+    }
+    if let Some(found) = tokens.fault
+        && !matches!(fault, Some(Fault::From | Fault::To))
+    {
+        let is_repaired =
+            content != ns::CLIENT && found != Fault::Size && repair_relayed(&mut stanza, max_bytes);
+        if !is_repaired {
+            fault = Some(found);
+        }
     }
     // RFC 6120 section 8.2.3, rules 3 and 4.
     if fault.is_none()
@@ -146,18 +180,41 @@ fn stanza(
     }
     Ok(match fault {
         None => Frame::Stanza(stanza),
-        Some(fault) => {
-            let condition = match fault {
-                Fault::From | Fault::To => Condition::JidMalformed,
-                Fault::Type | Fault::Id | Fault::Children => Condition::BadRequest,
-            };
-            Frame::Malformed(Malformed {
-                stanza,
-                condition,
-                fault,
-            })
-        }
+        Some(fault) => Frame::Malformed(Malformed {
+            stanza,
+            condition: fault.condition(),
+            fault,
+        }),
     })
+}
+
+/// Subtracts the escaped attributes of the stanza from `max_bytes`. If they exceed it, the `id` is
+/// removed, because the error reply would repeat it.
+#[cold]
+fn room_for_payload(stanza: &mut Stanza, max_bytes: usize, tokens: &mut Tokens) -> usize {
+    if max_bytes == usize::MAX {
+        return max_bytes;
+    }
+    let mut tag = Vec::new();
+    stanza.write(&mut tag);
+    if tag.len() > max_bytes {
+        tokens.fault = Some(Fault::Size);
+        stanza.id = None;
+    }
+    max_bytes.saturating_sub(tag.len())
+}
+
+/// Repairs a stanza from a server or component if refusing it would harm its recipient, and returns
+/// whether it did. A room removes an occupant that returns an error, and a response that is refused
+/// leaves its requester waiting.
+#[cold]
+fn repair_relayed(stanza: &mut Stanza, max_bytes: usize) -> bool {
+    let harms_recipient = stanza.kind == Kind::Presence
+        || matches!(stanza.type_, Type::Groupchat | Type::Result | Type::Error);
+    if harms_recipient {
+        stanza.payload = repair(std::mem::take(&mut stanza.payload));
+    }
+    harms_recipient && stanza.payload.len_bytes() <= max_bytes
 }
 
 /// Parses a stanza's attributes. Those that RFC 6120 section 8.1 does not define are dropped.

@@ -1,16 +1,21 @@
 //! A validating tokenizer. It finds the markup in one pass, and enforces the rules of XML, of
 //! namespaces and of RFC 6120 section 11. All returned tokens are well-formed and allowed.
+//!
+//! Some well-formed names still break recipients. They are reported in `Tokens::fault`, and in
+//! trusted input also repaired (see `repair`).
 
 use std::borrow::Cow;
 
 use memchr::{memchr2, memchr3};
 use smallvec::SmallVec;
 
-use super::Limits;
-use super::chars;
 use super::scope::{NamespaceId, Scope};
 use super::tag::{TagReader, Value};
+use super::{Fault, Limits, chars, uri};
 use crate::stream_error::{Exceeded, StreamError};
+
+/// The longest name or prefix that libxml2 accepts.
+pub const NAME_MAX_BYTES: usize = 50_000;
 
 pub struct Tokens<'a> {
     input: &'a str,
@@ -18,6 +23,8 @@ pub struct Tokens<'a> {
     at: usize,
     pub scope: Scope<'a>,
     pub attributes: SmallVec<[Attribute<'a>; 8]>,
+    /// The first fault in the tokens so far, unless it was repaired.
+    pub fault: Option<Fault>,
     limits: Limits,
     /// The open elements, each with its name as written and its local name.
     open: SmallVec<[(&'a str, &'a str); 8]>,
@@ -79,6 +86,7 @@ impl<'a> Tokens<'a> {
             at: 0,
             scope,
             attributes: SmallVec::new(),
+            fault: None,
             limits,
             open: SmallVec::new(),
             elements: 0,
@@ -166,8 +174,11 @@ impl<'a> Tokens<'a> {
             return Err(StreamError::exceeded(Exceeded::Depth));
         }
         let mut tag = TagReader::new(rest);
-        let name = tag.name()?;
+        let mut name = tag.name()?;
         let written = &rest[..tag.position()];
+        if name.local.len() > NAME_MAX_BYTES && self.report(Fault::LongName) {
+            name.local = &name.local[..name.local.floor_char_boundary(NAME_MAX_BYTES)];
+        }
         self.scope.enter();
         self.read_attributes(&mut tag)?;
         let empty = match rest.as_bytes()[tag.position()..] {
@@ -223,8 +234,13 @@ impl<'a> Tokens<'a> {
                 return Err(StreamError::exceeded(Exceeded::Attributes));
             }
             match (name.prefix, name.local) {
-                ("", "xmlns") => self.scope.declare("", value)?,
-                ("xmlns", prefix) => self.scope.declare(prefix, value)?,
+                ("", "xmlns") => self.declare("", value)?,
+                ("xmlns", prefix) => self.declare(prefix, value)?,
+                // A stream is one document, in which libxml2 rejects a repeated ID.
+                ("xml", "id") if self.report(Fault::XmlId) => {}
+                (prefix, name)
+                    if prefix.len().max(name.len()) > NAME_MAX_BYTES
+                        && self.report(Fault::LongName) => {}
                 (prefix, name) => {
                     let Value { text: value, plain } = value;
                     self.attributes.push(Attribute {
@@ -254,6 +270,23 @@ impl<'a> Tokens<'a> {
             }
         }
         Ok(())
+    }
+
+    fn declare(&mut self, prefix: &'a str, mut name: Value<'a>) -> Result<(), StreamError> {
+        if !uri::is_valid(name.text.as_bytes()) && self.report(Fault::Namespace) {
+            name.text = Cow::Owned(uri::repair(&name.text));
+        }
+        self.scope.declare(prefix, name)
+    }
+
+    /// Records a fault, or returns true if the input is trusted: the caller then repairs it.
+    #[cold]
+    fn report(&mut self, fault: Fault) -> bool {
+        let is_trusted = self.limits == Limits::TRUSTED;
+        if !is_trusted {
+            self.fault.get_or_insert(fault);
+        }
+        is_trusted
     }
 }
 

@@ -70,7 +70,7 @@ fn frames<'a>(limits: Limits, pieces: impl Iterator<Item = &'a [u8]>) -> Vec<Str
 fn describe(frame: &Frame, limits: Limits) -> String {
     if let Frame::Stanza(stanza) = frame {
         assert!(
-            stanza.payload.len_bytes() <= limits.stanza_bytes,
+            stanza.payload.len_bytes() <= limits.canonical_bytes(),
             "canonical bytes stay within the limit"
         );
     }

@@ -7,6 +7,7 @@ mod addresses;
 mod cost;
 mod cuts;
 mod oracle;
+mod recipients;
 mod rxml;
 mod tape;
 

@@ -6,6 +6,7 @@
 //!   need the prefix.
 //! * This crate accepts names that the fourth and fifth editions of XML 1.0 both allow; rxml
 //!   follows only the fifth.
+//! * This crate refuses or repairs names that expat or libxml2 reject (see `recipients`).
 //! * This crate limits attributes, declarations, elements and depth; the inputs here stay below the
 //!   limits.
 //!
@@ -54,7 +55,9 @@ proptest! {
         let original = format!("<message xmlns:p='urn:p' xmlns:q='urn:q' xmlns:x='urn:x'>{content}</message>");
         let Some(stanza) = read(&original) else {
             let expected = oracle(&format!("{HEADER}{original}</stream:stream>"));
-            prop_assert!(expected.is_none() || declares_twice(&original), "{original:?}");
+            let is_repairable = Stanza::read(original.as_bytes()).is_ok()
+                && Stanza::read_input(original.as_bytes(), usize::MAX).is_err();
+            prop_assert!(expected.is_none() || declares_twice(&original) || is_repairable, "{original:?}");
             return Ok(());
         };
         let mut canonical = Vec::new();
@@ -84,6 +87,7 @@ fn compare(document: &str) -> Result<(), TestCaseError> {
     let ours = Element::parse(document.as_bytes());
     let theirs = oracle(document);
     match (ours, theirs) {
+        (Ok(_), Some(_)) if Element::parse_input(document.as_bytes()).is_err() => {}
         (Ok(ours), Some(theirs)) => prop_assert_eq!(vec![tree(&ours)], theirs, "{:?}", document),
         (Err(_), None) => {}
         (Err(_), Some(_)) if document.contains("<xml:") || declares_twice(document) => {}

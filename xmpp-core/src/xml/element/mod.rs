@@ -228,9 +228,15 @@ impl Element {
     }
 
     /// Parses one standalone element, which may be surrounded by white space. Applies the same
-    /// checks as a stream's scanner, except for the size.
+    /// checks as a stream's scanner, except for the size. Names that would break a recipient's
+    /// parser are repaired.
     pub fn parse(xml: &[u8]) -> Result<Element, StreamError> {
         Element::parse_with_default(xml, "")
+    }
+
+    /// Like [`Element::parse`], for a user's input: it fails instead of repairing.
+    pub fn parse_input(xml: &[u8]) -> Result<Element, StreamError> {
+        Element::parse_within(super::read::standalone_text(xml)?, "", Limits::INPUT)
     }
 
     /// Like [`Element::parse`], but an element without `xmlns` is in the namespace `default_ns`.
@@ -240,13 +246,20 @@ impl Element {
 
     /// Like `parse`, with `parent_ns` as the default namespace.
     pub(crate) fn parse_in(xml: &str, parent_ns: &str) -> Result<Element, StreamError> {
+        Element::parse_within(xml, parent_ns, Limits::TRUSTED)
+    }
+
+    fn parse_within(xml: &str, parent_ns: &str, limits: Limits) -> Result<Element, StreamError> {
         let mut scope = Scope::new(usize::MAX);
         scope.declare("", Value::any(parent_ns))?;
-        let mut tokens = Tokens::new(xml, scope, Limits::TRUSTED);
+        let mut tokens = Tokens::new(xml, scope, limits);
         let Some(Token::Start(start)) = tokens.next()? else {
             return Err(StreamError::not_well_formed("no element"));
         };
         let element = Element::read(&start, &mut tokens)?;
+        if let Some(fault) = tokens.fault {
+            return Err(fault.to_stream_error());
+        }
         match tokens.next()? {
             None => Ok(element),
             Some(_) => Err(StreamError::not_well_formed(
@@ -313,6 +326,16 @@ impl Element {
     /// Serializes the element as a child in `parent_ns`, writing `xmlns` only if its namespace
     /// differs.
     pub fn write(&self, parent_ns: &str, out: &mut Vec<u8>) {
+        self.write_with(parent_ns, escape::text, out);
+    }
+
+    /// Like [`Element::write`], but uses CDATA where that is shorter. The result is not canonical,
+    /// and is only meant for a [`Scanner`](super::Scanner), which limits the size of its input.
+    pub fn write_compact(&self, parent_ns: &str, out: &mut Vec<u8>) {
+        self.write_with(parent_ns, escape::compact_text, out);
+    }
+
+    fn write_with(&self, parent_ns: &str, write_text: fn(&str, &mut Vec<u8>), out: &mut Vec<u8>) {
         out.push(b'<');
         out.extend_from_slice(self.name.as_bytes());
         if *self.namespace != *parent_ns {
@@ -326,8 +349,8 @@ impl Element {
         out.push(b'>');
         for node in &self.nodes {
             match node {
-                Node::Element(element) => element.write(&self.namespace, out),
-                Node::Text(text) => escape::text(text, out),
+                Node::Element(element) => element.write_with(&self.namespace, write_text, out),
+                Node::Text(text) => write_text(text, out),
             }
         }
         out.extend_from_slice(b"</");
