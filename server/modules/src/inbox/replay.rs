@@ -1,11 +1,8 @@
-//! The state of one conversation, computed from the end of its archive. A marker, correction,
-//! retraction or reaction acts on the message that it references, and does not count as a message.
-//! The exception is a correction whose original has expired, which takes its place.
-
-use std::collections::{HashMap, HashSet};
+//! One account's view of the end of a conversation: its last message and its unread ones.
 
 use meerkat_base::time::Millis;
-use meerkat_services::conversation::reference::{Reference, has_content, is_tombstone, sender_ids};
+use meerkat_services::conversation::reference::Reference;
+use meerkat_services::conversation::{Author, Entry, EntryKind, Timeline};
 use meerkat_storage::MessageId;
 use xmpp_core::{BareJid, Stanza};
 
@@ -17,8 +14,7 @@ pub struct Event {
     /// Whether the owner of the inbox sent the stanza.
     pub is_own: bool,
     pub kind: EventKind,
-    sender_ids: Vec<String>,
-    has_content: bool,
+    entry: Entry,
 }
 
 pub enum EventKind {
@@ -53,19 +49,18 @@ pub struct Replay {
     received: Vec<MessageId>,
 }
 
-/// A message with the edits that were applied to it.
-struct Edited<'a> {
-    event: &'a Event,
-    correction: Option<MessageId>,
-    is_retracted: bool,
-}
-
 impl EventKind {
     pub fn of(stanza: &Stanza) -> Option<EventKind> {
-        match Reference::of(stanza) {
-            Some(reference) => Some(EventKind::Reference(reference)),
-            None if has_content(stanza) => Some(EventKind::Message),
-            None => is_tombstone(stanza).then_some(EventKind::Tombstone),
+        EntryKind::of(stanza).map(EventKind::from)
+    }
+}
+
+impl From<EntryKind> for EventKind {
+    fn from(kind: EntryKind) -> EventKind {
+        match kind {
+            EntryKind::Message => EventKind::Message,
+            EntryKind::Tombstone => EventKind::Tombstone,
+            EntryKind::Reference(reference) => EventKind::Reference(reference),
         }
     }
 }
@@ -80,14 +75,14 @@ impl Event {
         author: BareJid,
         is_own: bool,
     ) -> Option<Event> {
+        let entry = Entry::of(id, time, stanza, Author::account(&author))?;
         Some(Event {
             id,
             time,
             author,
             is_own,
-            kind: EventKind::of(stanza)?,
-            sender_ids: sender_ids(stanza),
-            has_content: has_content(stanza),
+            kind: entry.kind.clone().into(),
+            entry,
         })
     }
 }
@@ -101,92 +96,34 @@ impl Replay {
         is_complete: bool,
         stanza_id: impl Fn(&str) -> Option<MessageId>,
     ) -> Replay {
-        let mut replay = Replay::default();
-        let mut messages: Vec<Edited> = Vec::new();
-        // Indexes into `messages`. Only its author may edit a message.
-        let mut by_author: HashMap<(&BareJid, &str), usize> = HashMap::new();
-        let mut known_ids: HashSet<&str> = HashSet::new();
-        // The account sends markers only for received stanzas.
-        let mut positions: HashMap<&str, MessageId> = HashMap::new();
-        for event in events {
-            let index = match &event.kind {
-                EventKind::Message | EventKind::Tombstone => Some(replay.add(event, &mut messages)),
-                EventKind::Notice => None,
-                EventKind::Reference(Reference::Correction(id)) => {
-                    if let Some(&index) = by_author.get(&(&event.author, id.as_str())) {
-                        if !messages[index].is_retracted {
-                            messages[index].correction = Some(event.id);
-                        }
-                        Some(index)
-                    } else if known_ids.contains(id.as_str()) {
-                        None
-                    } else if is_complete {
-                        // Clients show such a correction as a message. Later edits still name the
-                        // original.
-                        let index = replay.add(event, &mut messages);
-                        replay.orphans.extend((!event.is_own).then_some(event.id));
-                        by_author.insert((&event.author, id.as_str()), index);
-                        if !event.is_own {
-                            positions.insert(id, event.id);
-                        }
-                        Some(index)
-                    } else {
-                        replay.unresolved = Some(event.id);
-                        None
-                    }
-                }
-                EventKind::Reference(Reference::Retraction(id)) => {
-                    if let Some(&index) = by_author.get(&(&event.author, id.as_str())) {
-                        messages[index].correction = None;
-                        messages[index].is_retracted = true;
-                    }
-                    None
-                }
-                // The account has seen a message that it reacts to.
-                EventKind::Reference(Reference::Displayed(id) | Reference::Reaction(id)) => {
-                    if event.is_own {
-                        let by_sender_id = || positions.get(id.as_str()).copied();
-                        let named = stanza_id(id).or_else(by_sender_id).unwrap_or_default();
-                        replay.read_to = replay.read_to.max(named.min(event.id));
-                        replay.seen = event.time;
-                    }
-                    None
-                }
-            };
-            for id in &event.sender_ids {
-                if let Some(index) = index {
-                    by_author.insert((&event.author, id.as_str()), index);
-                    known_ids.insert(id);
-                }
-                // An older client shows the fallback body of a reaction or retraction, and marks it
-                // as displayed.
-                if !event.is_own && (index.is_some() || event.has_content) {
-                    positions.insert(id, index.map_or(event.id, |index| messages[index].event.id));
-                }
-            }
-        }
-        replay.last = messages.last().map(|last| (last.event.id, last.event.time));
-        replay.correction = messages.last().and_then(|last| last.correction);
-        let received = messages
+        let shown = events
             .iter()
-            .filter(|message| !message.event.is_own && !message.is_retracted);
-        replay.received = received.map(|message| message.event.id).collect();
-        replay
-    }
-
-    /// Appends a message, and returns its index.
-    fn add<'a>(&mut self, event: &'a Event, messages: &mut Vec<Edited<'a>>) -> usize {
-        // XEP-0430 section 4: sending a message marks all earlier ones as read.
-        if event.is_own {
-            self.read_to = event.id;
-            self.seen = event.time;
+            .filter(|event| !matches!(event.kind, EventKind::Notice));
+        let timeline = Timeline::of(shown.map(|event| &event.entry), |_| is_complete, stanza_id);
+        let account = events
+            .iter()
+            .find(|event| event.is_own)
+            .map(|own| own.author.as_str());
+        let reading = timeline.reading(account.unwrap_or_default());
+        let received = || {
+            let messages = timeline.messages.iter();
+            messages.filter(|message| Some(message.original.author.bare_str()) != account)
+        };
+        let last = timeline.messages.last();
+        Replay {
+            last: last.map(|last| (last.original.id, last.original.time)),
+            correction: last.and_then(|last| Some(last.shown_correction()?.id)),
+            read_to: reading.read_to,
+            seen: reading.seen,
+            unresolved: timeline.unresolved.last().map(|correction| correction.id),
+            orphans: received()
+                .filter_map(|message| message.original.corrects().map(|_| message.original.id))
+                .collect(),
+            received: received()
+                .filter_map(|message| (!message.is_removed).then_some(message.original.id))
+                .collect(),
+            ..Replay::default()
         }
-        messages.push(Edited {
-            event,
-            correction: None,
-            is_retracted: !event.has_content,
-        });
-        messages.len() - 1
     }
 
     /// Returns whether a correction could still turn out to be the last message or an unread one.

@@ -7,9 +7,10 @@ use std::sync::Arc;
 
 use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::session::Session;
+use meerkat_services::conversation::sender_in_room;
 use xmpp_core::{Jid, Stanza};
 
-use super::log::{self, Message};
+use super::log::Message;
 
 /// The block list or privacy list of one reader of a room.
 pub struct BlockedAuthors {
@@ -44,7 +45,7 @@ impl BlockedAuthors {
 
     /// Like `hides`, for a message in its archive format.
     pub fn hides_stored(&self, stanza: &Stanza) -> bool {
-        log::sender_of(stanza).is_some_and(|sender| self.hides_stanza(stanza, &sender))
+        sender_in_room(stanza).is_some_and(|sender| self.hides_stanza(stanza, &sender))
     }
 
     pub fn hides_stanza(&self, stanza: &Stanza, sender: &Jid) -> bool {

@@ -16,6 +16,7 @@ use std::sync::Arc;
 
 use meerkat_base::time::Millis;
 use meerkat_router::Router;
+use meerkat_services::conversation::sender_in_room;
 use meerkat_storage::{
     AccountNumber, MessageId, NewMessage, Owner, RemoteJidHash, Role, StoredMessage,
 };
@@ -133,7 +134,7 @@ impl Message {
     /// Restores an archived message to the form in which it was sent.
     pub fn read(saved: &StoredMessage, room: AccountNumber, router: &Router) -> Option<Message> {
         let mut stanza = Stanza::read(&saved.stanza).ok()?;
-        let sender = sender_of(&stanza)?;
+        let sender = sender_in_room(&stanza)?;
         let request = stanza.payload.attribute_of("request", STORED, "id")?;
         let (node, number) = request.split_once('-')?;
         let request = (node.parse().ok()?, number.parse().ok()?);
@@ -150,14 +151,6 @@ impl Message {
 
     pub(super) fn delayed(&self, room: &BareJid) -> Stanza {
         self.stanza.clone().with_child(&delay(room, self.time))
-    }
-}
-
-/// Returns the sender of a stored message.
-pub(super) fn sender_of(stored: &Stanza) -> Option<Jid> {
-    match stored.payload.get("x", ns::MUC_USER) {
-        Some(user) => Jid::parse(user.elements().next()?.attribute("jid")?).ok(),
-        None => stored.from.clone(),
     }
 }
 

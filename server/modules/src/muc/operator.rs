@@ -118,11 +118,6 @@ pub fn read_archived(saved: &StoredMessage, sees_real_jids: bool) -> Result<Stan
     Ok(stanza)
 }
 
-/// Returns the real JID of the sender of a message in a room's archive.
-pub fn real_sender(archived: &Stanza) -> Option<xmpp_core::Jid> {
-    log::sender_of(archived)
-}
-
 /// Returns whether a user has blocked the author of a message in a room's archive.
 pub fn is_blocked_by(
     reader: &Arc<AccountInfo>,

@@ -60,6 +60,15 @@ impl Reference {
             .or_else(correction)
             .or_else(marker)
     }
+
+    /// Returns the ID of the earlier message.
+    pub fn target(&self) -> &str {
+        let (Reference::Correction(id)
+        | Reference::Retraction(id)
+        | Reference::Reaction(id)
+        | Reference::Displayed(id)) = self;
+        id
+    }
 }
 
 /// Returns true if the message may be a retraction. It parses nothing, because it runs for every
@@ -81,9 +90,22 @@ pub fn may_be_edit(stanza: &Stanza) -> bool {
     may_be_retraction(stanza) || stanza.payload.has_ns(CORRECTION)
 }
 
-/// Returns true if the message has a body, in plain text or encrypted.
+/// Returns true if the message has a body, in plain text or encrypted, an attachment or JSON data.
 pub fn has_content(stanza: &Stanza) -> bool {
-    stanza.payload.has("body", ns::CLIENT) || stanza.payload.has_ns(ns::ENCRYPTION)
+    let is_content = |child: ChildRef| match (child.name, child.ns) {
+        // Without a payload, it only transports keys (XEP-0384 section 5.5.3).
+        ("encrypted", ns::OMEMO | ns::OMEMO_LEGACY) => {
+            memchr::memmem::find(child.raw(), b"<payload").is_some()
+        }
+        ("encryption", ns::ENCRYPTION)
+        | ("openpgp", ns::OPENPGP)
+        | ("x", "jabber:x:oob")
+        | ("file-sharing", "urn:xmpp:sfs:0")
+        | ("json", "urn:xmpp:json:0")
+        | ("payload", "urn:xmpp:json-msg:0") => true,
+        _ => false,
+    };
+    stanza.payload.has("body", ns::CLIENT) || stanza.payload.children().any(is_content)
 }
 
 /// Returns true if this is the tombstone of a retracted message (XEP-0424 section 4).

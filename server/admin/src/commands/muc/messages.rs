@@ -3,6 +3,7 @@
 use std::fmt;
 
 use meerkat_modules::muc::operator;
+use meerkat_services::conversation::sender_in_room;
 use meerkat_storage::archive::ArchiveFilter;
 use serde::{Deserialize, Serialize};
 
@@ -113,7 +114,7 @@ pub(in crate::commands) async fn read(
         })?;
         let mut xml = Vec::new();
         stanza.write(&mut xml);
-        let account = operator::real_sender(&stanza).filter(|_| sees_real_jids);
+        let account = sender_in_room(&stanza).filter(|_| sees_real_jids);
         stanzas.push(RoomMessage {
             id: stanza.id.as_deref().unwrap_or_default().to_owned(),
             body: stanza.payload.text_of("body", xmpp_core::ns::CLIENT),

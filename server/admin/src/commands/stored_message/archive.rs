@@ -5,9 +5,9 @@ use std::ops::ControlFlow::{self, Break, Continue};
 use std::time::Duration;
 
 use meerkat_base::time::Millis;
-use meerkat_modules::muc::operator;
 use meerkat_services::archive::former_ids::IdLookup;
 use meerkat_services::conversation::reference::{Reference, has_content, is_tombstone, sender_ids};
+use meerkat_services::conversation::sender_in_room;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{AccountNumber, MessageId, RemoteJidHash, StoredMessage};
 use tokio::time::Instant;
@@ -331,7 +331,7 @@ impl<'a> Archive<'a> {
     fn parse(&self, saved: StoredMessage) -> Option<Version> {
         let stanza = Stanza::read(&saved.stanza).ok()?;
         let sender = if self.is_room {
-            operator::real_sender(&stanza)?
+            sender_in_room(&stanza)?
         } else {
             stanza.from.clone()?
         };
