@@ -170,6 +170,11 @@ impl<T> Outgoing<T> {
         self.queue.iter().map(|(item, _)| item)
     }
 
+    /// Like [`Outgoing::iter`], to replace stanzas. Each keeps its number and its counted size.
+    pub fn iter_mut(&mut self) -> impl Iterator<Item = &mut T> {
+        self.queue.iter_mut().map(|(item, _)| item)
+    }
+
     /// Consumes the queue when the session ends, yielding the unacknowledged stanzas in order.
     pub fn into_items(self) -> impl Iterator<Item = T> {
         self.queue.into_iter().map(|(item, _)| item)
