@@ -211,6 +211,15 @@ impl Log {
         self.drop_while(|log, _| log.messages.len() > count as usize);
     }
 
+    /// Drops the saved messages before this one, and the unsaved ones that precede any of them.
+    pub fn drop_saved_before(&mut self, id: MessageId) {
+        let marks = self.messages.iter().map(|message| message.mark);
+        let last = marks
+            .rev()
+            .find(|mark| mark.unsaved == 0 && mark.saved < id);
+        self.drop_while(|_, oldest| Some(oldest.mark) <= last);
+    }
+
     /// Drops messages older than `RECENT`, but keeps at least `count` messages.
     pub fn trim(&mut self, count: u32, now: Millis) {
         self.drop_while(|log, oldest| {

@@ -55,6 +55,13 @@ pub struct Deletion {
     router: Option<Arc<Router>>,
 }
 
+/// The moment before a read of an archive, for [`RoomPages::may_have_deleted_since`].
+#[derive(Clone, Copy)]
+pub struct ReadStart {
+    time: Instant,
+    clearings: Option<u64>,
+}
+
 #[derive(Default)]
 struct State {
     entries: SizeLimitedLru<AccountNumber, Entry, TOTAL_BYTES>,
@@ -129,6 +136,18 @@ impl RoomPages {
         };
         self.clear();
         deletion
+    }
+
+    /// Returns the current moment, for data that is about to be read and cached elsewhere.
+    pub fn read_start(&self) -> ReadStart {
+        let (time, clearings) = (Instant::now(), self.begin_read());
+        ReadStart { time, clearings }
+    }
+
+    /// Returns false if no node has purged or expired a message since that moment.
+    pub fn may_have_deleted_since(&self, start: ReadStart, router: &Router) -> bool {
+        let clearings = self.state.lock().clearings;
+        start.clearings != Some(clearings) || !router.is_exact_since(start.time)
     }
 
     /// Drops all pages.

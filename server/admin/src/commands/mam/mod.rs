@@ -50,9 +50,13 @@ pub(super) const RULES: &[Rule] = &[
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Purge {
-    /// Purge the archives of all accounts of this domain
+    /// Purge the archives of all accounts of this domain, or of all rooms of this room domain
     #[arg(long, required_unless_present = "user", conflicts_with = "user")]
     pub domain: Option<String>,
+    /// With --domain, also purge the archives of the domain's MUC and MUC Light rooms
+    #[arg(long, conflicts_with = "user")]
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub rooms: bool,
     /// Purge the archive of this account
     #[arg(long, value_name = "JID")]
     pub user: Option<String>,
@@ -218,6 +222,10 @@ async fn purge(admin: &Admin, arguments: Purge) -> Result<PurgeResult, Refusal> 
                 .saturating_sub(u64::from(days).saturating_mul(DAY))
         }
     };
+    if arguments.rooms && arguments.user.is_some() {
+        let why = "rooms can be used only with domain, not with user";
+        return Err(Refusal::new(Code::BadRequest, why));
+    }
     let deletion = admin.node.rooms.pages.begin_deletion(&admin.node.router);
     let (of, messages) = match (&arguments.domain, &arguments.user) {
         (_, Some(user)) => {
@@ -229,14 +237,22 @@ async fn purge(admin: &Admin, arguments: Purge) -> Result<PurgeResult, Refusal> 
         }
         (Some(domain), None) => {
             let domain = served(admin, domain)?;
-            let mut accounts = AccountPager::new(store, &domain);
+            let mut domains = vec![domain.clone()];
+            if arguments.rooms {
+                let rooms = admin.node.config().room_domains(&domain).into_iter();
+                domains.extend(rooms.filter(|it| admin.node.router.has_rooms_at(it)));
+            }
             let mut messages = 0;
-            while let Some(account) = accounts.next().await? {
-                if !admin.is_protected(&account.jid) {
-                    messages += purge_one(store, account.number, before, arguments.dry_run).await?;
+            for domain in &domains {
+                let mut accounts = AccountPager::new(store, domain);
+                while let Some(account) = accounts.next().await? {
+                    if !admin.is_protected(&account.jid) {
+                        messages +=
+                            purge_one(store, account.number, before, arguments.dry_run).await?;
+                    }
                 }
             }
-            (domain.clone(), messages)
+            (domains.join(", "), messages)
         }
         (None, None) => {
             return Err(Refusal::new(

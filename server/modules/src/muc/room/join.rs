@@ -7,6 +7,7 @@ use meerkat_base::percent;
 use meerkat_base::time::Millis;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::refusal::KEY_BYTES;
+use meerkat_storage::{MessageId, StoreError};
 use meerkat_telemetry::limit::LimitKind;
 use xmpp_core::{BareJid, Condition, Element, ErrorType, Jid, Stanza, StanzaError, date};
 
@@ -340,6 +341,9 @@ impl Room {
         if self.history.is_none() && count > 0 && characters > 0 {
             self.read_history().await;
         }
+        if count == 0 || characters == 0 || self.drop_purged_history().await.is_err() {
+            return Vec::new();
+        }
         let account = reader.bare();
         let mut blocked = None;
         if self.router.is_served(account.domain()) {
@@ -375,6 +379,29 @@ impl Room {
         let mut history: Vec<Stanza> = newest.take_while(fits).collect();
         history.reverse();
         history
+    }
+
+    /// Drops the messages that a purge or retention has deleted from the archive. Both bypass the
+    /// room, and delete the oldest messages first.
+    async fn drop_purged_history(&mut self) -> Result<(), StoreError> {
+        let pages = &self.rooms.pages;
+        let is_empty = self.history.iter().all(|it| it.messages.is_empty());
+        if is_empty
+            || !self.is_archived()
+            || !pages.may_have_deleted_since(self.history_checked, &self.router)
+        {
+            return Ok(());
+        }
+        let (start, all) = (pages.read_start(), ArchiveFilter::default());
+        let store = self.router.store();
+        let oldest = store
+            .archived(self.number(), &all, PageEnd::Oldest, 1)
+            .await?;
+        self.history_checked = start;
+        if let Some(history) = &mut self.history {
+            history.drop_saved_before(oldest.first().map_or(MessageId(u64::MAX), |it| it.id));
+        }
+        Ok(())
     }
 
     async fn read_history(&mut self) {

@@ -48,7 +48,7 @@ use meerkat_base::rate_limit::window::RateLimit;
 use meerkat_base::time::Millis;
 use meerkat_config::Config;
 use meerkat_router::Router;
-use meerkat_services::archive::ArchiveVersion;
+use meerkat_services::archive::{ArchiveVersion, ReadStart};
 use meerkat_services::conversation::reference::FASTENING;
 use meerkat_storage::{AccountNumber, Capability, Fence};
 use meerkat_telemetry::limit::LimitKind;
@@ -110,6 +110,8 @@ struct Room {
     log: Log,
     /// The discussion history sent on join. `None` if not loaded yet.
     history: Option<Log>,
+    /// When the history was last compared with the archive.
+    history_checked: ReadStart,
     /// The archived messages that a retry is compared with.
     recent: RecentMessagesBySender,
     replicas: Vec<AttachedReplica>,

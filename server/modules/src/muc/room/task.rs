@@ -44,6 +44,7 @@ pub fn spawn(rooms: Arc<Rooms>, router: Arc<Router>, jid: BareJid) -> Arc<RoomIn
         is_archive_enforced: (router.service_domains().find(jid.domain()))
             .is_some_and(|(_, host)| rooms.config.load().enforces_archive(host)),
         archive_version: ArchiveVersion::new(&router),
+        history_checked: rooms.pages.read_start(),
         rooms,
         router,
         jid,
