@@ -43,6 +43,7 @@ pub mod quota;
 pub mod reach;
 mod read_position;
 mod rejection;
+pub mod removal;
 mod rollback;
 mod server_iqs;
 mod service;
@@ -133,6 +134,7 @@ pub struct Router {
     incomplete_logins: IncompleteLogins,
     reach: ReachState,
     missed_errors: MissedErrors,
+    removals: removal::RecentRemovals,
     refreshers: shared::Refreshers,
     modules: OnceLock<ModuleRegistry>,
     /// The queue of the commit task.
@@ -216,6 +218,7 @@ impl Router {
             incomplete_logins: IncompleteLogins::default(),
             reach: ReachState::default(),
             missed_errors: MissedErrors::default(),
+            removals: Default::default(),
             refreshers: Default::default(),
             modules: OnceLock::new(),
             commits,
@@ -229,6 +232,7 @@ impl Router {
         router.peers().spawn_jobs();
         router.spawn_error_storage();
         access::handle_verification(&router);
+        removal::handle_announcements(&router);
         let contact = router.jobs.job("cluster contact").at_start();
         let contact = contact.every(access::CONTACT_INTERVAL);
         contact.spawn(&router, access::check_contact);
@@ -395,8 +399,26 @@ impl Router {
         author: Option<&BareJid>,
         retraction: Stanza,
     ) -> Result<(), Rejection> {
-        self.route_for_api(retraction, author, |routed| routed.is_removal_notice = true)
-            .await
+        self.route_for_api(retraction, author, |routed| {
+            routed.is_removal_notice = true;
+            routed.passes_blocks = true;
+        })
+        .await
+    }
+
+    /// Like [`Router::submit_from_api`], for an operator's correction of a stored message. It passes
+    /// block lists, as a removal does, because a report blocks the message's author.
+    pub async fn submit_correction(
+        self: &Arc<Self>,
+        correction: Stanza,
+        key: Option<Box<NewKey>>,
+    ) -> Result<(), Rejection> {
+        let author = correction.from.as_ref().map(Jid::bare);
+        self.route_for_api(correction, author.as_ref(), |routed| {
+            routed.passes_blocks = true;
+            routed.key = key;
+        })
+        .await
     }
 
     /// Routes a stanza, through the *sent* hooks if it is from an `account`, and waits for the outcome.

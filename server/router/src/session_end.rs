@@ -28,7 +28,7 @@ impl Router {
         self: &Arc<Self>,
         session: &Arc<Session>,
         end: End,
-        left: Vec<Arc<Delivery>>,
+        mut left: Vec<Arc<Delivery>>,
     ) {
         let deferral = self.deferred_writes.defer(session.jid.as_str());
         for (_, hook) in &self.modules().session {
@@ -49,6 +49,7 @@ impl Router {
             left = left.len(),
             "session ended"
         );
+        left.iter_mut().for_each(|it| self.replace_if_removed(it));
         let (saved, unsaved): (Vec<_>, Vec<_>) = left
             .into_iter()
             .partition(|delivery| delivery.saved.is_some());

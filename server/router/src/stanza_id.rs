@@ -86,12 +86,25 @@ impl StanzaIds {
     /// Returns the message that an ID denotes in this account's archive, or `None` for any other
     /// text, including a former ID.
     pub fn decode(&self, owner: AccountNumber, text: &str) -> Option<MessageId> {
+        let (of, id) = self.decrypt(text)?;
+        (of == owner).then_some(id)
+    }
+
+    /// Returns the message that an ID denotes in any archive, or `None` for a foreign or former ID.
+    pub fn message_of(&self, text: &str) -> Option<MessageId> {
+        // Other text decrypts to a random account number, and real ones are small.
+        let (of, id) = self.decrypt(text)?;
+        (of.0 >> 40 == 0).then_some(id)
+    }
+
+    fn decrypt(&self, text: &str) -> Option<(AccountNumber, MessageId)> {
         let bytes: [u8; 16] = URL_SAFE_NO_PAD.decode(text).ok()?.try_into().ok()?;
         let mut block = Block::<Aes128>::from(bytes);
         self.cipher.decrypt_block(&mut block);
-        let of = u64_at(&block, 0);
-        let id = u64_at(&block, 8);
-        (of == owner.0).then_some(MessageId(id))
+        Some((
+            AccountNumber(u64_at(&block, 0)),
+            MessageId(u64_at(&block, 8)),
+        ))
     }
 
     /// Serializes the account's `<stanza-id/>` element as canonical bytes.

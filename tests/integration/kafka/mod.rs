@@ -7,5 +7,6 @@ mod full;
 mod kill;
 mod logins;
 mod msk;
+mod removal;
 mod secure;
 mod webhooks;

@@ -18,6 +18,7 @@ mod pubsub;
 mod quorum;
 mod refused;
 mod rejections;
+mod removal;
 mod repeated_resumption;
 mod restarts;
 mod retry_order;

@@ -67,7 +67,7 @@ impl OnSent for Blocking {
         router: &'a Arc<Router>,
     ) -> MaybeReady<'a, Verdict> {
         MaybeReady::Now(match &routed.sender_account {
-            Some(account) if account.has_filters() && !routed.is_removal_notice => {
+            Some(account) if account.has_filters() && !routed.passes_blocks => {
                 filter::outbound(account, routed, &self.leave_requests, router)
             }
             _ => Verdict::Pass,
@@ -82,7 +82,7 @@ impl OnReceived for Blocking {
         router: &'a Arc<Router>,
     ) -> MaybeReady<'a, Verdict> {
         MaybeReady::Now(match &routed.recipient {
-            Some(account) if account.has_filters() && !routed.is_removal_notice => {
+            Some(account) if account.has_filters() && !routed.passes_blocks => {
                 filter::inbound(account, &routed.stanza, router)
             }
             _ => Verdict::Pass,

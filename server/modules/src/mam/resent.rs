@@ -11,7 +11,9 @@ use lru::LruCache;
 use meerkat_base::time::Millis;
 use meerkat_router::federation::fingerprint;
 use meerkat_router::hooks::{MaybeReady, RoutedStanza, Sender, Verdict};
+use meerkat_router::removal::tombstone::without_content;
 use meerkat_router::{Router, retry_later_error};
+use meerkat_services::conversation::reference::is_tombstone;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{Owner, StoreError};
 use parking_lot::Mutex;
@@ -26,7 +28,7 @@ const CONVERSATIONS: NonZeroUsize = NonZeroUsize::new(1_024).unwrap();
 /// this is a different message with the same id.
 const SKEW: Millis = 5_000;
 
-/// The time at which each fingerprint was archived.
+/// The time at which each fingerprint was archived. A removed message has that of its identity.
 type Latest = HashMap<u64, Millis>;
 
 /// Snapshots of the archive before a stream's first delayed message, keyed by stream, recipient and
@@ -54,7 +56,10 @@ impl Resent {
         let Some((since, fingerprint)) = delayed else {
             return MaybeReady::Now(Verdict::Pass);
         };
-        let verdict = move |latest: &mut Latest| match latest.remove(&fingerprint) {
+        let if_removed = self::fingerprint(&without_content(&routed.stanza));
+        let verdict = move |latest: &mut Latest| match (latest.remove(&fingerprint))
+            .or_else(|| latest.remove(&if_removed?))
+        {
             Some(time) if time >= since => {
                 router.metrics().remote.duplicates.add(1);
                 Verdict::Drop
@@ -90,6 +95,13 @@ async fn read(owner: Owner, since: Millis, router: &Router) -> Result<Latest, St
         for saved in page.iter().rev() {
             if let Some(fingerprint) = Stanza::read(&saved.stanza)
                 .ok()
+                .map(|it| {
+                    if is_tombstone(&it) {
+                        without_content(&it)
+                    } else {
+                        it
+                    }
+                })
                 .as_ref()
                 .and_then(fingerprint)
             {

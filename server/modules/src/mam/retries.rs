@@ -5,14 +5,17 @@
 //! messages is acknowledged and dropped. Phones bind often, so a session reads only the messages that
 //! are newer than those which the account's previous session has read.
 
+use std::cell::LazyCell;
 use std::sync::Arc;
 use std::time::Duration;
 
 use cluster::SessionId;
 use meerkat_base::time::Millis;
 use meerkat_router::hooks::{MaybeReady, RoutedStanza, Verdict};
+use meerkat_router::removal::tombstone::without_content;
 use meerkat_router::session::Session;
 use meerkat_router::{RETRY_MAX_AGE, Router, retry_fingerprint};
+use meerkat_services::conversation::reference::is_tombstone;
 use meerkat_services::size_limited_lru::SizeLimitedLru;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{AccountNumber, MessageId, StoreError, StoredMessage, request_time};
@@ -46,7 +49,9 @@ struct Recent {
 struct Sent {
     id: MessageId,
     time: Millis,
+    /// For a tombstone, the fingerprint of the message without its content.
     fingerprint: Option<u64>,
+    is_removed: bool,
 }
 
 impl Retries {
@@ -71,7 +76,7 @@ impl Retries {
         };
         let mut recent = match self.0.lock().get_mut(&session.account) {
             None => Recent::default(),
-            Some(recent) => match recent.precedes(session.id, fingerprint) {
+            Some(recent) => match recent.precedes(session.id, &routed.stanza, fingerprint) {
                 Some(is_retry) => return MaybeReady::Now(verdict(is_retry)),
                 None => recent.clone(),
             },
@@ -80,7 +85,7 @@ impl Retries {
             if recent.read_with_retries(session, router).await.is_err() {
                 return Verdict::Refuse(routed.refusal_if_unchecked());
             }
-            let is_retry = recent.precedes(session.id, fingerprint) == Some(true);
+            let is_retry = recent.precedes(session.id, &routed.stanza, fingerprint) == Some(true);
             let bytes = size_of_val(&*recent.messages) + size_of_val(&*recent.sessions);
             self.0.lock().put(session.account, recent, bytes);
             verdict(is_retry)
@@ -91,9 +96,17 @@ impl Retries {
 impl Recent {
     /// Returns whether such a message was sent before the session's read, or `None` if the session
     /// has yet to read.
-    fn precedes(&self, session: SessionId, fingerprint: u64) -> Option<bool> {
+    fn precedes(&self, session: SessionId, stanza: &Stanza, fingerprint: u64) -> Option<bool> {
         let (_, newest) = self.sessions.iter().find(|(id, _)| *id == session)?;
-        let is_original = |sent: &Sent| sent.fingerprint == Some(fingerprint) && sent.id <= *newest;
+        let if_removed = LazyCell::new(|| retry_fingerprint(&without_content(stanza)));
+        let is_original = |sent: &Sent| {
+            let own = if sent.is_removed {
+                *if_removed
+            } else {
+                Some(fingerprint)
+            };
+            sent.fingerprint == own && sent.id <= *newest
+        };
         Some(self.messages.iter().any(is_original))
     }
 
@@ -144,7 +157,10 @@ impl Recent {
 impl Sent {
     fn of(message: &StoredMessage) -> Sent {
         let stanza = Stanza::read(&message.stanza).ok();
+        let is_removed = stanza.as_ref().is_some_and(is_tombstone);
+        let stanza = stanza.map(|it| if is_removed { without_content(&it) } else { it });
         Sent {
+            is_removed,
             id: message.id,
             time: message.time,
             fingerprint: stanza.as_ref().and_then(retry_fingerprint),

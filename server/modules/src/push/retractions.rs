@@ -9,6 +9,7 @@ use std::num::NonZeroUsize;
 
 use lru::LruCache;
 use meerkat_base::time::Millis;
+use meerkat_router::Router;
 use meerkat_services::conversation::reference::may_be_retraction;
 use parking_lot::Mutex;
 use xmpp_core::{BareJid, Stanza};
@@ -37,13 +38,14 @@ impl Retractions {
         }
     }
 
-    pub fn remove_text(&self, notification: &mut Notification) {
-        if notification.body.is_some()
-            && self
-                .0
-                .lock()
-                .peek(&notification.from.bare())
-                .is_some_and(|time| *time >= notification.time)
+    pub fn remove_text(&self, notification: &mut Notification, router: &Router) {
+        if notification.body.is_none() {
+            return;
+        }
+        let (from, since) = (notification.from.bare(), notification.time);
+        // The router also knows the removals that no retraction on this node has announced.
+        if router.removals().has_any_from(from.as_str(), since)
+            || self.0.lock().peek(&from).is_some_and(|time| *time >= since)
         {
             notification.body = None;
         }

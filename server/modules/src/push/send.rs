@@ -233,7 +233,7 @@ impl Push {
         let Some(mut notification) = wanted.into_iter().reduce(Notification::merge) else {
             return Ok(None);
         };
-        self.retractions.remove_text(&mut notification);
+        self.retractions.remove_text(&mut notification, router);
         if notification.topic == Topic::Call
             && notification
                 .call

@@ -103,9 +103,11 @@ pub struct RoutedStanza {
     /// The idempotency key of an API request, until it is stored. A message that has one passes
     /// through the commit queue, and is rejected if the key exists (delivery: api-retry).
     pub key: Option<Box<NewKey>>,
-    /// The stanza announces that an operator has removed a message. Neither a block list nor a
-    /// full offline queue stops it.
+    /// The stanza announces that an operator has removed a message. A full offline queue does not
+    /// stop it.
     pub is_removal_notice: bool,
+    /// The stanza is an operator's change to a stored message, which no block list stops.
+    pub passes_blocks: bool,
     /// The recipient's reach excludes the sender, so hooks must treat it as nonexistent.
     pub is_recipient_hidden: bool,
     /// A hook found the recipient's offline queue full. The stanza error must not reveal this.
@@ -137,6 +139,7 @@ impl RoutedStanza {
             is_from_user_api: false,
             key: None,
             is_removal_notice: false,
+            passes_blocks: false,
             is_recipient_hidden: false,
             is_offline_queue_full: false,
             is_requeued: false,

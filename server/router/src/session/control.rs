@@ -58,6 +58,8 @@ pub struct Signals {
     /// Raw bytes to write in order, such as `<failed/>`. One slot suffices, because they either end
     /// the stream or answer a request that is not repeated.
     pub bytes: Option<Vec<u8>>,
+    /// The node will forget its older removals, so the queued messages must be replaced now.
+    pub replace_removed: bool,
 }
 
 /// A new connection that resumes the session.

@@ -30,7 +30,8 @@ pub struct Delivery {
     pub trace: TraceContext,
     /// One of the sessions that share this delivery has acknowledged it.
     acknowledged: AtomicBool,
-    /// The unsaved original of a copy. Acknowledging the copy also acknowledges the original.
+    /// The unsaved original of a copy, or the delivery that a tombstone has replaced. Acknowledging
+    /// this one also acknowledges the original.
     original: Option<Arc<Delivery>>,
 }
 
@@ -117,6 +118,18 @@ impl Delivery {
             addressing,
             copy: true,
             ..Delivery::new(stanza, time)
+        }
+    }
+
+    /// Creates a delivery of `stanza` that takes the place of another. It has the same size, which
+    /// its queue has already counted.
+    pub(crate) fn replacing(replaced: &Arc<Delivery>, stanza: Stanza) -> Delivery {
+        Delivery {
+            stanza,
+            trace: replaced.trace.clone(),
+            acknowledged: AtomicBool::new(replaced.is_acknowledged()),
+            original: Some(replaced.clone()),
+            ..**replaced
         }
     }
 

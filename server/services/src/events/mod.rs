@@ -20,12 +20,13 @@ mod json;
 mod outbox_limits;
 mod relay;
 mod relay_leases;
+mod removed;
 mod status;
 mod webhook;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::sync::atomic::AtomicU64;
+use std::sync::atomic::{AtomicBool, AtomicU64};
 use std::time::Duration;
 
 use futures_util::future::join_all;
@@ -50,6 +51,7 @@ pub use format::{
     RoomSettings, SCHEMA, report_event,
 };
 pub use relay_leases::RelayLeases;
+pub use removed::RemovedMessages;
 pub use status::{PipelineStatus, SinkStatus};
 pub use webhook::{Webhook, WebhookEndpoint};
 
@@ -100,6 +102,8 @@ pub struct Events {
     kafka_progress: Mutex<SinkProgress>,
     /// The event stream's part of the outbox, which is measured while there are webhooks.
     kafka_backlog_bytes: AtomicU64,
+    /// Whether the event stream was slow to take its last batch.
+    is_kafka_delayed: AtomicBool,
     /// Signals that a relay has progress to store.
     progressed: Notify,
     /// Signals that this node has written a row.
@@ -158,6 +162,7 @@ impl Events {
             settled: watch::Sender::new(OutboxPosition(0)),
             kafka_progress: Mutex::default(),
             kafka_backlog_bytes: AtomicU64::new(0),
+            is_kafka_delayed: AtomicBool::new(false),
             progressed: Notify::new(),
             filled: Notify::new(),
             offers,

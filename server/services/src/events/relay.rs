@@ -9,6 +9,7 @@
 //! (`cursors.rs`).
 
 use std::ops::ControlFlow;
+use std::sync::atomic::Ordering::Relaxed;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use meerkat_base::task::job;
@@ -21,6 +22,7 @@ use meerkat_storage::{Lease, OutboxPosition, OutboxRow, StoreError, Write};
 use tokio::time::{Instant, sleep, sleep_until};
 
 use super::Events;
+use super::removed::{RemovalWatch, RemovedMessages, WatchedMessages};
 
 /// The limits of one batch.
 pub(super) const BATCH_BYTES: u64 = 2 << 20;
@@ -84,9 +86,29 @@ impl Events {
             .iter()
             .map(|(row, shards)| (row.position, *shards))
             .collect();
-        let mut batch = self.batch(stream, rows).await;
-        while let Sent::Some = self.deliver(stream, &mut batch).await {
-            sleep(RETRY_DELAY).await;
+        let (rows, shards): (Vec<OutboxRow>, Vec<ShardSet>) = rows.into_iter().unzip();
+        let (store, is_delayed) = (&*self.store, self.is_kafka_delayed.load(Relaxed));
+        let removed = RemovedMessages::read_if_late(store, &rows, is_delayed).await?;
+        let mut batch = self.batch(stream, &rows, &shards, &removed).await;
+        let started = Instant::now();
+        let publishing = async {
+            while let Sent::Some = self.deliver(stream, &mut batch).await {
+                sleep(RETRY_DELAY).await;
+            }
+        };
+        let watch = RemovalWatch {
+            store,
+            messages: WatchedMessages::Rows(&rows),
+            known: &removed,
+        };
+        tokio::select! {
+            biased;
+            () = publishing => self.is_kafka_delayed.store(started.elapsed() >= RETRY_DELAY, Relaxed),
+            // Canceling discards the events that the stream's client still holds.
+            () = watch.until_changed() => {
+                self.is_kafka_delayed.store(true, Relaxed);
+                return Ok(());
+            }
         }
         self.confirm(lease, &published).await
     }
@@ -110,15 +132,18 @@ impl Events {
     async fn batch(
         &self,
         stream: &dyn EventStream,
-        rows: Vec<(OutboxRow, ShardSet)>,
+        rows: &[OutboxRow],
+        shards: &[ShardSet],
+        removed: &RemovedMessages,
     ) -> EventBatch {
         let mut events: Vec<Event> = Vec::new();
-        for (row, shards) in rows {
+        for (row, shards) in rows.iter().zip(shards) {
             if self
                 .formatter
                 .events(
-                    &row,
-                    shards,
+                    removed,
+                    row,
+                    *shards,
                     |topic: Topic, _: &str| stream.is_enabled(topic),
                     &mut events,
                 )

@@ -171,6 +171,7 @@ impl SessionTask {
         previd.inspect(|previd| {
             sm::write_resumed(previd, self.session.inbound.handled(), &mut self.due)
         });
+        self.replace_removed();
         let Some(unacknowledged) = &self.unacknowledged else {
             return;
         };

@@ -72,6 +72,11 @@ impl SendQueue {
         self.queue.iter().flatten()
     }
 
+    /// Like `iter`, to replace messages. A replacement must have the same size.
+    pub fn iter_mut(&mut self) -> impl Iterator<Item = &mut Arc<Delivery>> {
+        self.queue.iter_mut().flatten()
+    }
+
     pub fn pop(&mut self) -> Option<Arc<Delivery>> {
         while let Some(position) = self.queue.pop_front() {
             self.popped += 1;

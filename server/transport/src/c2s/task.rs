@@ -244,7 +244,11 @@ impl SessionTask {
             enable,
             active,
             bytes,
+            replace_removed,
         } = *signals;
+        if replace_removed {
+            self.replace_removed();
+        }
         if let Some(leaving) = &mut self.transfer_out {
             leaving.has_moved |= moved;
             attach.iter().for_each(|attach| refuse(&attach.socket));
@@ -302,6 +306,17 @@ impl SessionTask {
         if let Some(leave) = leave {
             self.transfer_out(leave);
         }
+    }
+
+    /// Replaces the removed messages in all queues with their tombstones. None is dropped, so each
+    /// keeps its sequence number (delivery: removed-stays-removed).
+    pub(super) fn replace_removed(&mut self) {
+        let replace = |delivery: &mut Arc<Delivery>| self.router.replace_if_removed(delivery);
+        if let Some(unacknowledged) = &mut self.unacknowledged {
+            unacknowledged.queue.iter_mut().for_each(replace);
+        }
+        self.send_queue.iter_mut().for_each(replace);
+        self.session.replace_queued(replace);
     }
 
     /// Returns `h` for each unanswered `<r/>`. The errors of the stanzas that it counts are already
@@ -430,10 +445,11 @@ impl SessionTask {
 
     pub(super) fn encode(
         &mut self,
-        delivery: Arc<Delivery>,
+        mut delivery: Arc<Delivery>,
         out: &mut Vec<u8>,
         written: &mut Vec<Arc<Delivery>>,
     ) {
+        self.router.replace_if_removed(&mut delivery);
         if self
             .hibernated
             .as_ref()

@@ -76,6 +76,8 @@ impl SessionTask {
             .mailbox
             .into_iter()
             .for_each(|delivery| self.enqueue(delivery));
+        // The new node may have started after a removal.
+        self.replace_removed();
         self.transfer_out = Some(Box::new(TransferOut {
             to,
             until: Instant::now() + HAND_OVER_TIMEOUT,
@@ -234,7 +236,8 @@ impl SessionTask {
 
     async fn forward_mailbox(&self, to: SessionId) {
         let account = self.session.jid.bare();
-        while let Some(delivery) = self.session.take() {
+        while let Some(mut delivery) = self.session.take() {
+            self.router.replace_if_removed(&mut delivery);
             self.session.unqueued(&delivery);
             self.router.peers().forward_to(to, &account, delivery).await;
         }

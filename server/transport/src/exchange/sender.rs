@@ -135,7 +135,8 @@ impl Sender {
             let attachment = &self.attached[self.turn];
             let may_send = attachment.one_by_one == 0 || self.unconfirmed.is_empty();
             empty_routes += 1;
-            if let Some(delivery) = may_send.then(|| attachment.route.take()).flatten() {
+            if let Some(mut delivery) = may_send.then(|| attachment.route.take()).flatten() {
+                router.replace_if_removed(&mut delivery);
                 empty_routes = 0;
                 let (now, time) = *now.get_or_insert_with(|| (Instant::now(), router.now()));
                 self.write(delivery, now, time, router, out);

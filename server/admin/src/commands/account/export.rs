@@ -7,6 +7,7 @@ use std::fmt;
 use bytes::Bytes;
 use meerkat_modules::pubsub::node::NodeCursor;
 use meerkat_services::access::sign_in;
+use meerkat_services::events::RemovedMessages;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::outbox::OutboxEvent;
 use meerkat_storage::pubsub::NodeFilter;
@@ -202,9 +203,13 @@ impl Export<'_> {
                 return Ok(());
             };
             after = last.position;
+            let removed = RemovedMessages::read(self.admin.node.router.store(), &rows).await?;
             for item in rows.iter().filter_map(OutboxRow::items).flatten() {
                 let event = match item {
-                    OutboxEvent::Message(message) if message.is_owned_by(self.account.number) => {
+                    OutboxEvent::Message(mut message)
+                        if message.is_owned_by(self.account.number) =>
+                    {
+                        removed.empty(&mut message);
                         json!({ "time": format_utc(message.time), "stanza": text(&message.stanza) })
                     }
                     OutboxEvent::Account(event) if event.account == self.account.jid => {

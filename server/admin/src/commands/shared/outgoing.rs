@@ -20,6 +20,8 @@ pub enum SendAs<'a> {
     RoomOwner(&'a BareJid, &'a Jid, Option<Box<NewKey>>),
     /// The local author, if any, of a message that an operator has removed.
     RemovedAuthor(Option<&'a BareJid>),
+    /// The local author, in `from`, of a chat message that an operator edits.
+    EditedAuthor(Option<Box<NewKey>>),
 }
 
 /// Checks the reach from a stanza's `from` to its `to`, and routes it.
@@ -51,6 +53,7 @@ pub async fn send(admin: &Admin, stanza: Stanza, sender: SendAs<'_>) -> Result<(
         SendAs::RoomOwner(room, from, key) => {
             Box::pin(admin.node.rooms.post(room, from, stanza, key, router)).await?;
         }
+        SendAs::EditedAuthor(key) => Box::pin(router.submit_correction(stanza, key)).await?,
         SendAs::RemovedAuthor(author) => {
             Box::pin(router.send_removal_notice(author, stanza)).await?;
         }

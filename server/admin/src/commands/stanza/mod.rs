@@ -2,7 +2,7 @@
 //! routing path. The commands that read messages are in `messages.rs`.
 
 pub(super) mod messages;
-mod submission;
+pub(super) mod submission;
 
 use std::fmt;
 

@@ -21,6 +21,15 @@ pub(super) async fn submit(
         Some((from, room)) => SendAs::RoomOwner(room, from, key),
         None => SendAs::Caller(key),
     };
+    submit_as(admin, stanza, sender).await
+}
+
+/// Like [`submit`], with a sender that the caller has chosen.
+pub(in crate::commands) async fn submit_as(
+    admin: &Admin,
+    stanza: &Stanza,
+    sender: SendAs<'_>,
+) -> Result<Option<StanzaError>, Refusal> {
     let error = match outgoing::send(admin, stanza.clone(), sender).await {
         Ok(()) => return Ok(None),
         Err(Rejection::OfflineQueueFull) => return Err(offline_queue_full(admin, stanza)),

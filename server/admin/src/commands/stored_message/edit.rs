@@ -9,8 +9,9 @@ use super::MessageAddress;
 use super::archive::{Archive, MessageHistory};
 use crate::commands::muc::posting::Poster;
 use crate::commands::shared::message_id;
+use crate::commands::shared::outgoing::SendAs;
 use crate::commands::shared::text::display_fields;
-use crate::commands::stanza::{self, SendOptions};
+use crate::commands::stanza::{self, submission};
 use crate::{Admin, Code, Refusal};
 
 /// The result of `edit`.
@@ -59,15 +60,15 @@ pub(super) async fn edit(
         );
         return Err(Refusal::new(Code::NotAllowed, why));
     }
-    correction.to = Some(original.recipient(admin));
+    let to = original.recipient(admin);
+    stanza::check_recipient(admin, &original.sender, &to).await?;
+    correction.to = Some(to);
     let correction = stanza::validated(&correction, admin)?;
     let key = admin.key_for(&correction, &result).await?;
-    let options = SendOptions {
-        allow_unknown_sender: true,
-        bounce: false,
-    };
-    stanza::send_with_key(admin, correction, options, key).await?;
-    Ok(result)
+    match submission::submit_as(admin, &correction, SendAs::EditedAuthor(key)).await? {
+        Some(error) => Err(error.into()),
+        None => Ok(result),
+    }
 }
 
 /// A correction replaces the whole payload (XEP-0308 section 4), so it repeats attachments and the

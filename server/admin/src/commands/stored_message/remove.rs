@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 
 use meerkat_modules::tombstone_payload;
+use meerkat_router::removal::Removal;
 use meerkat_services::conversation::reference::is_tombstone;
 use meerkat_storage::Write;
 use serde::{Deserialize, Serialize};
@@ -188,7 +189,9 @@ async fn write_tombstones(
     let retracted = Element::new("retracted", ns::RETRACTION)
         .attr_opt("id", retraction.id.as_deref())
         .attr("stamp", format_utc(router.now()));
+    let mut removal = Removal::new(message.original.sender.bare(), &retracted, router);
     for (id, (stanza, owners)) in versions {
+        removal.add_version(id, stanza);
         let payload = tombstone_payload(stanza, router.stanza_ids().is_imported(id));
         let tombstone = Stanza {
             payload: payload.with(&retracted),
@@ -204,6 +207,7 @@ async fn write_tombstones(
             })
             .await?;
     }
+    router.recall(removal).await;
     Ok(())
 }
 

@@ -18,6 +18,7 @@ use meerkat_config::Config;
 use meerkat_router::account_cache::privacy::Traffic;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder};
 use meerkat_router::hooks::{MaybeReady, OnReceived, OnSent, RoutedStanza, Verdict};
+use meerkat_router::removal::Removal;
 use meerkat_router::{Router, retry_later_error};
 use meerkat_services::conversation::reference::{Reference, is_retraction, may_be_edit};
 use meerkat_storage::{StoreError, Write};
@@ -113,7 +114,11 @@ pub fn is_remote_retraction(routed: &RoutedStanza) -> bool {
 impl Retractions {
     /// Applies a retraction to the messages that this server stores. It changes nothing if its
     /// original is unknown or has another sender. A correction is only checked.
-    async fn apply(&self, routed: &RoutedStanza, router: &Router) -> Result<Verdict, StoreError> {
+    async fn apply(
+        &self,
+        routed: &RoutedStanza,
+        router: &Arc<Router>,
+    ) -> Result<Verdict, StoreError> {
         if routed.is_removal_notice {
             return Ok(Verdict::Pass);
         }
@@ -166,7 +171,7 @@ impl Retractions {
             places.push(MessagePlace::Archive(recipient.number, from.bare()));
             places.push(MessagePlace::OfflineQueue(recipient.number));
         }
-        let search = Search::new(edit, from.bare(), target, &self.deep_search, router);
+        let search = Search::new(edit, from.bare(), target.clone(), &self.deep_search, router);
         let versions = search.find_versions(&places).await?;
         if let Some((sender, recipient)) = checked
             && former_holder::sent_any(&Vec::from_iter(versions.values()), sender, recipient, store)
@@ -181,6 +186,8 @@ impl Retractions {
         let retracted = Element::new("retracted", ns::RETRACTION)
             .attr_opt("id", edit.id.as_deref())
             .attr("stamp", date::format_utc(routed.time));
+        let mut removal = Removal::new(from.bare(), &retracted, router);
+        removal.add_unsaved(edit, &target);
         for (
             id,
             Candidate {
@@ -189,6 +196,7 @@ impl Retractions {
         ) in versions
         {
             let Some(remainder) = remainder else { continue };
+            removal.add_version(id, &remainder);
             let mut bytes = Vec::new();
             remainder.with_child(&retracted).write(&mut bytes);
             store
@@ -199,6 +207,7 @@ impl Retractions {
                 })
                 .await?;
         }
+        router.recall(removal).await;
         Ok(Verdict::Pass)
     }
 }

@@ -7,6 +7,7 @@ use std::time::Duration;
 use ahash::{HashMap, HashSet};
 use meerkat_base::time::Millis;
 use meerkat_router::hooks::{OwnCopies, RoomBatch};
+use meerkat_router::removal::Removal;
 use meerkat_router::session::Delivery;
 use tokio::time::Instant;
 use xmpp_core::{Element, Jid, Stanza, Type, ns};
@@ -66,7 +67,7 @@ impl Replica {
                     _,
                 ) => self.apply_presence(occupant, note.as_deref(), joiner),
                 (Entry::Left { occupant, note }, _) => self.apply_leave(&occupant, &note),
-                (Entry::Retracted(tombstone), _) => self.view.log.replace(&tombstone),
+                (Entry::Retracted(tombstone), _) => self.apply_tombstone(&tombstone),
                 (Entry::Notice(audience, stanza), _) => self.apply_notice(audience, *stanza),
                 (Entry::Direct(direct), _) => self.apply_direct(*direct),
                 (Entry::Unconfirmed(_), None) => {}
@@ -105,6 +106,20 @@ impl Replica {
         messages
             .into_iter()
             .for_each(|message| self.view.log.push(message));
+    }
+
+    /// Records the removal before the room's announcement of it is delivered. The room's node command
+    /// may arrive later.
+    fn apply_tombstone(&mut self, tombstone: &Arc<Message>) {
+        self.view.log.replace(tombstone);
+        if let Some(removal) = Removal::of(tombstone.mark.id(), &tombstone.stanza, &self.router) {
+            self.router.record_removal(&removal);
+        }
+        // A hibernating follower's queue may outlast the node's memory of the removal.
+        let followers = self.followers.values_mut();
+        for backlog in followers.filter_map(|follower| follower.backlog.as_mut()) {
+            backlog.replace_removed(&self.router);
+        }
     }
 
     fn run_delivered_hooks(

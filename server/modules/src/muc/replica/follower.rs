@@ -338,6 +338,11 @@ impl Follower {
 }
 
 impl Backlog {
+    pub fn replace_removed(&mut self, router: &Router) {
+        let deliveries = self.queue.iter_mut().chain(&mut self.after_gap);
+        deliveries.for_each(|delivery| router.replace_if_removed(delivery));
+    }
+
     pub fn close_gap(&mut self) {
         self.gap = None;
         self.queue.extend(std::mem::take(&mut self.after_gap));

@@ -56,6 +56,7 @@ impl Replica {
         // An idle replica would detach, and the room would remove the occupant before the new node
         // has reported it.
         self.last_used = Instant::now();
+        backlog.replace_removed(&self.router);
         let queue = Vec::from(std::mem::take(&mut backlog.queue));
         let after_gap = std::mem::take(&mut backlog.after_gap);
         backlog.status = if is_out {

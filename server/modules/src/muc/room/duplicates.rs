@@ -1,12 +1,16 @@
 //! Detects duplicate requests. They come from a replica that reattaches, or from a client that
 //! resends its unacknowledged messages on a new session (delivery: room-survives, client-retry).
 
+use std::sync::LazyLock;
+
 use ahash::{HashMap, HashSet};
 use meerkat_base::time::Millis;
+use meerkat_router::removal::tombstone::without_content;
 use meerkat_router::{RETRY_MAX_AGE, retry_fingerprint};
+use meerkat_services::conversation::reference::is_tombstone;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{RemoteJidHash, StoreError};
-use xmpp_core::{BareJid, StanzaError};
+use xmpp_core::{BareJid, Stanza, StanzaError};
 
 use super::{Room, Tenure};
 use crate::muc::log::{Message, RequestId};
@@ -42,6 +46,8 @@ struct RecentMessages {
     time: Millis,
     requests: HashSet<RequestId>,
     fingerprints: HashSet<u64>,
+    /// The fingerprints of tombstones, by `identity_of`.
+    removed: HashSet<u64>,
 }
 
 impl RecentMessagesBySender {
@@ -85,11 +91,18 @@ impl RecentMessagesBySender {
 impl RecentMessages {
     fn add(&mut self, message: &Message) {
         self.requests.insert(message.request);
-        self.fingerprints.extend(retry_fingerprint(&message.stanza));
+        if is_tombstone(&message.stanza) {
+            self.removed.extend(identity_of(&message.stanza));
+        } else {
+            self.fingerprints.extend(retry_fingerprint(&message.stanza));
+        }
     }
 
     fn size(&self) -> usize {
-        self.requests.len().max(self.fingerprints.len()) + 1
+        self.requests
+            .len()
+            .max(self.fingerprints.len() + self.removed.len())
+            + 1
     }
 }
 
@@ -105,12 +118,21 @@ impl Room {
             return Ok(false);
         }
         let sender = request.from.jid.bare();
-        let fingerprint = retry_fingerprint(&self.without_forged(stanza));
+        let stanza = self.without_forged(stanza);
+        let fingerprint = retry_fingerprint(&stanza);
+        let identity = LazyLock::new(|| identity_of(&stanza));
+        let is_same = |earlier: &Stanza| {
+            if is_tombstone(earlier) {
+                identity_of(earlier) == *identity
+            } else {
+                retry_fingerprint(earlier) == fingerprint
+            }
+        };
         let is_original = |message: &Message| {
             message.request == request.id
                 || (fingerprint.is_some()
                     && message.sender.bare_str() == sender.as_str()
-                    && retry_fingerprint(&message.stanza) == fingerprint)
+                    && is_same(&message.stanza))
         };
         if self.log.messages.iter().any(|message| is_original(message)) {
             return Ok(true);
@@ -133,6 +155,7 @@ impl Room {
             .is_some_and(|latest| {
                 latest.requests.contains(&request.id)
                     || fingerprint.is_some_and(|own| latest.fingerprints.contains(&own))
+                    || (latest.removed.iter()).any(|removed| Some(*removed) == *identity)
             }))
     }
 
@@ -170,4 +193,10 @@ impl Room {
         }
         Ok(latest)
     }
+}
+
+/// Returns a fingerprint that a message shares with its tombstone, so that a retry does not bring a
+/// removed message back.
+fn identity_of(stanza: &Stanza) -> Option<u64> {
+    retry_fingerprint(&without_content(stanza))
 }

@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 use meerkat_base::task::Task;
 use meerkat_router::forwarded;
 use meerkat_router::hooks::{RoomMembers, RoomMessage};
+use meerkat_router::removal::queued_events;
 use meerkat_router::storable::FORWARDED_MENTIONS;
 use meerkat_services::conversation::reference::may_be_retraction;
 use meerkat_services::xmpp_uri;
@@ -187,6 +188,7 @@ impl Room {
                     .find(|saved| self.is_forwarded_copy(saved, message))
                 {
                     self.router.store().acknowledged(account.number, copy.id);
+                    queued_events::mark_removed(&self.router, &[copy.id]).await?;
                     break;
                 }
                 let Some(last) = page.last().filter(|_| page.len() == QUEUE_PAGE) else {

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use meerkat_router::StanzaIds;
+use meerkat_router::removal::Removal;
 use meerkat_services::archive::former_ids::IdLookup;
 use meerkat_services::conversation::reference::Reference;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
@@ -33,6 +34,11 @@ impl Room {
         {
             self.check_author(actor, &original, "retract").await?;
             self.replace_with_tombstone(original, retracted).await?;
+        } else if let Some(id) = retracted_id(stanza)? {
+            // An unsaved message leaves the log before it leaves a hibernating session's queue.
+            let mut removal = Removal::new(self.jid.clone(), &retracted, &self.router);
+            removal.add_unsaved(&message.stanza, &id);
+            self.router.recall_without_waiting(removal).await;
         }
         self.post_message(message).await
     }
@@ -156,6 +162,10 @@ impl Room {
         message.stanza = self
             .router
             .with_stanza_id(&message.stanza, &self.jid, self.number(), id);
+        if let Some(removal) = Removal::of(id, &message.stanza, &self.router) {
+            // The room does not wait for other nodes. Its replicas learn of the removal in order.
+            self.router.recall_without_waiting(removal).await;
+        }
         let message = Arc::new(message);
         self.history
             .iter_mut()

@@ -295,6 +295,11 @@ impl Session {
         state.queue.iter().any(|delivery| predicate(delivery))
     }
 
+    /// Calls `replace` on each stanza in the mailbox. A replacement must have the same size.
+    pub fn replace_queued(&self, replace: impl FnMut(&mut Arc<Delivery>)) {
+        self.state.lock().queue.iter_mut().for_each(replace);
+    }
+
     /// Returns whether the mailbox holds a single stanza, which is available or unavailable presence.
     pub fn has_single_presence(&self) -> bool {
         let state = self.state.lock();

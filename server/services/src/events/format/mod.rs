@@ -19,6 +19,7 @@ use smallvec::SmallVec;
 use xmpp_core::date::format_utc;
 use xmpp_core::{BareJid, Jid, Stanza};
 
+use super::RemovedMessages;
 use super::head::{bare, head};
 use super::json::{JsonString, Members, Object};
 pub use push::PushDetails;
@@ -45,11 +46,13 @@ impl EventFormatter {
     }
 
     /// Appends the events of one row to `out`, for these shards. `takes` selects them by their
-    /// topic and by the bare JID of an account or room that they belong to.
+    /// topic and by the bare JID of an account or room that they belong to. The events of `removed`
+    /// messages have no content.
     ///
     /// Returns `None` if the row is corrupt.
     pub fn events(
         &self,
+        removed: &RemovedMessages,
         row: &OutboxRow,
         shards: ShardSet,
         takes: impl Fn(Topic, &str) -> bool,
@@ -66,7 +69,10 @@ impl EventFormatter {
                 // Subscription stanzas queued for a remote server are stored like messages, but
                 // produce no event.
                 OutboxEvent::Message(message) if message.stanza.starts_with(b"<presence") => {}
-                OutboxEvent::Message(message) => self.message(&message, shards, &takes, out),
+                OutboxEvent::Message(mut message) => {
+                    let is_removed = removed.empty(&mut message);
+                    self.message(&message, is_removed, shards, &takes, out);
+                }
                 OutboxEvent::Account(event)
                     if takes(Topic::Account, event.account.as_str())
                         && shards.has_account_events() =>
@@ -93,6 +99,7 @@ impl EventFormatter {
     fn message(
         &self,
         message: &SavedMessage,
+        is_removed: bool,
         shards: ShardSet,
         takes: &impl Fn(Topic, &str) -> bool,
         out: &mut Vec<Event>,
@@ -127,6 +134,9 @@ impl EventFormatter {
             "message_id",
             head.id.as_deref().map(truncate_with_ellipsis).as_deref(),
         );
+        if is_removed {
+            common.boolean("removed", true);
+        }
         let parsed = Stanza::read(&message.stanza).ok();
         let content = parsed.map(|parsed| content::describe(&parsed, &mut common));
         let reported = MessageFields {

@@ -66,7 +66,13 @@ fn row(owners: &[(u64, Role)], stanza: Vec<u8>) -> OutboxRow {
 fn events(formatter: &EventFormatter, row: &OutboxRow) -> Vec<(Topic, String, Value)> {
     let mut events = Vec::new();
     formatter
-        .events(row, ShardSet::ALL, |_, _| true, &mut events)
+        .events(
+            &RemovedMessages::default(),
+            row,
+            ShardSet::ALL,
+            |_, _| true,
+            &mut events,
+        )
         .expect("valid row");
     events
         .into_iter()
@@ -166,6 +172,7 @@ fn disabled_topics_are_skipped() {
     let row = row(&[(1, SENT), (2, RECEIVED)], stanza("a@x/1", "b@x", "hi"));
     formatter(1_000_000)
         .events(
+            &RemovedMessages::default(),
             &row,
             ShardSet::ALL,
             |topic, _| topic == Topic::MessageAccepted,
@@ -267,7 +274,13 @@ fn corrupt_row_produces_no_event() {
         content: Bytes::from_static(b"\x01\x07"),
     };
     assert_eq!(
-        formatter(1_000).events(&row, ShardSet::ALL, |_, _| true, &mut Vec::new()),
+        formatter(1_000).events(
+            &RemovedMessages::default(),
+            &row,
+            ShardSet::ALL,
+            |_, _| true,
+            &mut Vec::new()
+        ),
         None
     );
 }

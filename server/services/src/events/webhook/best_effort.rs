@@ -62,7 +62,7 @@ impl Webhook {
                 }
                 let batch = &events[done..done + batch_len(&events[done..])];
                 let end = done + batch.len();
-                let delivery = self.deliver_batch(batch, &self.best_effort, &mut done);
+                let delivery = self.deliver_batch(batch, &self.best_effort, None, &mut done);
                 // Under overload every batch is about to expire, and still needs one whole attempt.
                 let attempt = Duration::from_secs(u64::from(self.settings.timeout_seconds) + 1);
                 let _ = timeout_at(expiry.max(Instant::now() + attempt), delivery).await;

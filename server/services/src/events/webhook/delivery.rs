@@ -1,5 +1,6 @@
 //! Divides events into requests, and repeats each until the receiver confirms or rejects it.
 
+use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
 use hyper::StatusCode;
@@ -14,6 +15,7 @@ use super::Webhook;
 use super::endpoint::WebhookRequest;
 use crate::events::cursors::SinkProgress;
 use crate::events::relay::now;
+use crate::events::removed::RemovalWatch;
 
 /// The maximum number of events in a request.
 pub(super) const MAX_EVENTS: usize = 100;
@@ -51,24 +53,27 @@ pub(super) fn batch_len(events: &[Event]) -> usize {
 impl Webhook {
     /// Delivers a batch in order. A rejected batch is halved until single events remain, which are
     /// dropped. `done` counts the confirmed and dropped events, for a caller that cancels the call.
+    /// It returns early if `watch` finds a removed message.
     pub(super) async fn deliver_batch(
         &self,
         events: &[Event],
         progress: &Mutex<SinkProgress>,
+        watch: Option<&RemovalWatch<'_>>,
         done: &mut usize,
     ) {
         let mut parts = vec![events];
         while let Some(part) = parts.pop() {
             let request = WebhookRequest::batch(part.iter().map(|event| &event.payload[..]));
             match self
-                .post_with_retries(&request, progress, is_rejection)
+                .post_with_retries(&request, progress, watch, is_rejection)
                 .await
             {
-                Outcome::Rejected(_) if part.len() > 1 => {
+                None => return,
+                Some(Outcome::Rejected(_)) if part.len() > 1 => {
                     let (first, second) = part.split_at(part.len() / 2);
                     parts.extend([second, first]);
                 }
-                outcome => {
+                Some(outcome) => {
                     self.record(&outcome, part.len(), progress);
                     *done += part.len();
                 }
@@ -76,13 +81,15 @@ impl Webhook {
         }
     }
 
-    /// Repeats a request until it succeeds, or gets a status for which `is_final` is true.
+    /// Repeats a request until it succeeds, or gets a status for which `is_final` is true. Returns
+    /// `None` instead of repeating a request that has a removed message.
     pub(super) async fn post_with_retries(
         &self,
         request: &WebhookRequest,
         progress: &Mutex<SinkProgress>,
+        watch: Option<&RemovalWatch<'_>>,
         is_final: fn(StatusCode) -> bool,
-    ) -> Outcome {
+    ) -> Option<Outcome> {
         let mut backoff = RETRY;
         loop {
             let error = match self.endpoint.post(request).await {
@@ -90,20 +97,28 @@ impl Webhook {
                     if backoff != RETRY && self.logged.lock().take().is_some() {
                         tracing::info!(webhook = self.name(), "webhook available again");
                     }
-                    return Outcome::Confirmed;
+                    return Some(Outcome::Confirmed);
                 }
-                Ok(status) if is_final(status) => return Outcome::Rejected(status),
+                Ok(status) if is_final(status) => return Some(Outcome::Rejected(status)),
                 Ok(status) => HttpError::Status(status).to_string(),
                 Err(error) => error.to_string(),
             };
             self.record_failure(&error, progress);
             sleep(backoff.next_delay()).await;
+            while let Some(watch) = watch {
+                match watch.has_changed().await {
+                    Ok(true) => return None,
+                    Ok(false) => break,
+                    Err(_) => sleep(backoff.next_delay()).await,
+                }
+            }
         }
     }
 
     /// Records a failed request that will be repeated.
     pub(super) fn record_failure(&self, error: &str, progress: &Mutex<SinkProgress>) {
         self.metrics.failed_requests.add(1);
+        self.is_delayed.store(true, Relaxed);
         job::record_error(&format_args!("webhook {}: {error}", self.name()));
         if self.record_error(error, progress) {
             tracing::error!(webhook = self.name(), %error, "failed to deliver to a webhook");

@@ -9,13 +9,14 @@ use std::collections::{HashMap, HashSet};
 use futures_util::future::join_all;
 use hyper::StatusCode;
 use meerkat_net::http_client::HttpError;
-use meerkat_storage::OutboxPosition;
 use meerkat_storage::events::Event;
+use meerkat_storage::{MessageId, OutboxPosition};
 use tokio::time::Instant;
 
 use super::Webhook;
 use super::delivery::{MAX_EVENTS, Outcome, RETRY, is_rejection};
 use super::endpoint::WebhookRequest;
+use crate::events::removed::{RemovalWatch, RemovedMessages, WatchedMessages};
 
 /// The maximum number of concurrent requests.
 const LANES: usize = 16;
@@ -39,6 +40,10 @@ struct QueuedForm {
     conversation: String,
     position: OutboxPosition,
     request: WebhookRequest,
+    message: MessageId,
+    queued: Instant,
+    /// A form cannot express a removed message, so that is not sent.
+    is_removed: bool,
     failure: Option<LastFailure>,
     outcome: Option<Outcome>,
 }
@@ -76,7 +81,15 @@ impl<'w> FormQueue<'w> {
             self.forms.push(QueuedForm {
                 conversation: event.key,
                 position,
+                message: self
+                    .webhook
+                    .router
+                    .stanza_ids()
+                    .message_of(&request.id)
+                    .unwrap_or_default(),
                 request,
+                queued: Instant::now(),
+                is_removed: false,
                 failure: None,
                 outcome: None,
             });
@@ -113,7 +126,8 @@ impl<'w> FormQueue<'w> {
         if self.forms.iter().any(is_confirmed) {
             self.confirmed_round = round;
         }
-        self.forms.retain(|form| form.outcome.is_none());
+        self.forms
+            .retain(|form| form.outcome.is_none() && !form.is_removed);
         true
     }
 
@@ -151,9 +165,27 @@ async fn send_in_order(
         if held.contains(&form.conversation) {
             continue;
         }
-        let outcome = webhook
-            .post_with_retries(&form.request, progress, may_concern_message)
-            .await;
+        let watch = RemovalWatch {
+            store: webhook.router.store(),
+            messages: WatchedMessages::One(form.message),
+            known: &RemovedMessages::default(),
+        };
+        let has_waited = form.queued.elapsed() >= RETRY.delay_after(1);
+        let outcome = if has_waited && watch.has_changed().await == Ok(true) {
+            None
+        } else {
+            let posting = webhook.post_with_retries(
+                &form.request,
+                progress,
+                Some(&watch),
+                may_concern_message,
+            );
+            posting.await
+        };
+        let Some(outcome) = outcome else {
+            form.is_removed = true;
+            continue;
+        };
         let previous_drop = dropped.remove(&form.conversation);
         if let Outcome::Rejected(status) = outcome
             && !is_rejection(status)

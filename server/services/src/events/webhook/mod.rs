@@ -11,6 +11,7 @@ mod mongooseim;
 mod relay;
 
 use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
 use meerkat_base::topic::Topic;
@@ -35,6 +36,8 @@ pub struct Webhook {
     pub(super) durable: Mutex<SinkProgress>,
     /// The outcomes of best-effort requests, which must not hide a failure of the durable ones.
     pub(super) best_effort: Mutex<SinkProgress>,
+    /// Whether a request has failed since the outbox was last read.
+    is_delayed: AtomicBool,
     endpoint: WebhookEndpoint,
     formatter: EventFormatter,
     queue: BestEffortQueue,
@@ -67,6 +70,7 @@ impl Webhook {
             metrics,
             durable: Mutex::default(),
             best_effort: Mutex::default(),
+            is_delayed: AtomicBool::new(false),
             endpoint: WebhookEndpoint::new(settings, timeout)?,
             formatter: EventFormatter::new(ids, max_event_bytes),
             queue: BestEffortQueue::new(buffer_events),

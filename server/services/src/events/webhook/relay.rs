@@ -1,5 +1,7 @@
 //! Sends the outbox rows after a webhook's cursor, and advances the cursor with each response.
 
+use std::sync::atomic::Ordering::Relaxed;
+
 use meerkat_base::task::job;
 use meerkat_config::WebhookFormat;
 use meerkat_storage::events::Event;
@@ -12,6 +14,7 @@ use super::delivery::batch_len;
 use super::form_queue::FormQueue;
 use crate::events::Events;
 use crate::events::relay::{BATCH_BYTES, BATCH_ROWS, RETRY_DELAY};
+use crate::events::removed::{RemovalWatch, RemovedMessages, WatchedMessages};
 
 impl Events {
     /// Relays the outbox to one webhook. Only the main relay may call this.
@@ -44,8 +47,8 @@ impl Events {
         cursor: OutboxPosition,
         settled: OutboxPosition,
     ) -> Result<(), StoreError> {
-        let (rows, end) = self.settled_rows(cursor, settled).await?;
-        let (events, positions) = webhook.format_rows(rows).await;
+        let (rows, mut removed, end) = self.settled_rows(webhook, cursor, settled).await?;
+        let (mut events, positions) = webhook.format_rows(&rows, &removed).await;
         let mut done = 0;
         loop {
             // The cursor stays before a row until all of its events are delivered.
@@ -59,8 +62,24 @@ impl Events {
                 return Ok(());
             }
             let batch = &rest[..batch_len(rest)];
-            let progress = &webhook.durable;
-            webhook.deliver_batch(batch, progress, &mut done).await;
+            let (progress, batch_end) = (&webhook.durable, done + batch.len());
+            let watch = RemovalWatch {
+                store: &*self.store,
+                messages: WatchedMessages::Rows(&rows),
+                known: &removed,
+            };
+            webhook
+                .deliver_batch(batch, progress, Some(&watch), &mut done)
+                .await;
+            if done < batch_end {
+                removed = RemovedMessages::read(&*self.store, &rows).await?;
+                let (emptied, new_positions) = webhook.format_rows(&rows, &removed).await;
+                // A change of the served domains can select other events, so start at the cursor.
+                if new_positions != positions {
+                    return Ok(());
+                }
+                events = emptied;
+            }
         }
     }
 
@@ -83,9 +102,9 @@ impl Events {
                     }
                     continue;
                 }
-                match self.settled_rows(read, settled).await {
-                    Ok((rows, end)) => {
-                        let (events, positions) = webhook.format_rows(rows).await;
+                match self.settled_rows(webhook, read, settled).await {
+                    Ok((rows, removed, end)) => {
+                        let (events, positions) = webhook.format_rows(&rows, &removed).await;
                         for (event, position) in events.into_iter().zip(positions) {
                             queue.push(event, position);
                         }
@@ -106,28 +125,35 @@ impl Events {
         }
     }
 
-    /// Returns the next rows, and the position up to which they cover the outbox.
+    /// Returns the next rows, their removed messages, and the position up to which they cover the outbox.
     async fn settled_rows(
         &self,
+        webhook: &Webhook,
         after: OutboxPosition,
         settled: OutboxPosition,
-    ) -> Result<(Vec<OutboxRow>, OutboxPosition), StoreError> {
+    ) -> Result<(Vec<OutboxRow>, RemovedMessages, OutboxPosition), StoreError> {
         let mut rows = self.store.outbox(after, BATCH_BYTES, BATCH_ROWS).await?;
         let end = rows.last().map_or(settled, |row| row.position.min(settled));
         rows.retain(|row| row.position <= end);
-        Ok((rows, end))
+        let is_delayed = webhook.is_delayed.swap(false, Relaxed);
+        let removed = RemovedMessages::read_if_late(&*self.store, &rows, is_delayed).await?;
+        Ok((rows, removed, end))
     }
 }
 
 impl Webhook {
     /// Returns the webhook's events in these rows, and the position of each event's row.
-    async fn format_rows(&self, rows: Vec<OutboxRow>) -> (Vec<Event>, Vec<OutboxPosition>) {
+    async fn format_rows(
+        &self,
+        rows: &[OutboxRow],
+        removed: &RemovedMessages,
+    ) -> (Vec<Event>, Vec<OutboxPosition>) {
         let (mut events, mut positions) = (Vec::new(), Vec::new());
         for row in rows {
             let wants = |topic, owner: &str| self.wants(topic, owner);
             let formatted = self
                 .formatter
-                .events(&row, ShardSet::ALL, wants, &mut events);
+                .events(removed, row, ShardSet::ALL, wants, &mut events);
             if formatted.is_none() {
                 let (webhook, position) = (self.name(), row.position.0);
                 tracing::error!(webhook, position, "skipped a corrupt outbox row");
