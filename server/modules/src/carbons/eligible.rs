@@ -1,5 +1,6 @@
 //! Pure functions that decide which messages are eligible for carbons (XEP-0280 section 6.1).
 
+use meerkat_router::storable::is_archived;
 use xmpp_core::{Stanza, Type, ns};
 
 /// Returns whether the message is eligible. For an error, `answers_copied` returns whether it
@@ -18,6 +19,9 @@ pub fn is_eligible(stanza: &Stanza, answers_copied: impl Fn() -> bool) -> bool {
     (is_normal && stanza.payload.has("body", ns::CLIENT))
         || has_im_payload(stanza)
         || is_invitation(stanza)
+        // The other clients would otherwise learn of it only from the archive, and a call that was
+        // answered would keep ringing.
+        || is_archived(stanza)
 }
 
 /// Returns whether this is a private message between MUC occupants. It is copied on its way from a
