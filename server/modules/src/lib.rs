@@ -220,6 +220,10 @@ pub fn install(parts: &ModuleDependencies) -> Result<ModuleRegistry, Vec<ModuleC
         );
         let capacity = parts.config.storage.kafka.buffer_events;
         add(
+            parts.config.wants_events(Topic::Push),
+            Arc::new(events::ChatPush::new(offers.clone(), capacity)),
+        );
+        add(
             parts.config.wants_events(Topic::RoomPush),
             Arc::new(events::RoomPush::new(offers.clone(), capacity)),
         );

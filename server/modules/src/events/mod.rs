@@ -1,15 +1,17 @@
 //! Best-effort events for activity that is not stored: deliveries, messages to offline users,
 //! presence and sessions. Events for stored data go through the outbox.
 
+mod chat_push;
+mod mutes;
 mod room_push;
 
 use std::sync::Arc;
 
 use meerkat_router::hooks::registry::{Module, RegistryBuilder};
 use meerkat_router::hooks::{
-    Delivered, MaybeReady, OnDelivered, OnOffline, OnSent, OnSession, RoutedStanza, Verdict,
+    Delivered, MaybeReady, OnDelivered, OnSent, OnSession, RoutedStanza, Verdict,
 };
-use meerkat_router::session::{Delivery, Session};
+use meerkat_router::session::Session;
 use meerkat_router::{Router, StanzaIds};
 use meerkat_services::conversation::MessageKind;
 use meerkat_services::events::{
@@ -19,6 +21,7 @@ use smallvec::SmallVec;
 use xmpp_core::{BareJid, Kind, Stanza, Type, ns};
 
 use crate::push::summary::Notification;
+pub use chat_push::ChatPush;
 pub use room_push::RoomPush;
 
 pub struct Events {
@@ -33,7 +36,6 @@ impl Module for Events {
     fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
         registry.on_sent(self.clone());
         registry.on_delivered(self.clone());
-        registry.on_offline(self.clone());
         registry.on_session(self);
     }
 }
@@ -94,23 +96,6 @@ impl OnDelivered for Events {
     }
 }
 
-/// Runs only for messages that the recipient should be notified of: a chat state must not trigger a
-/// push notification.
-impl OnOffline for Events {
-    fn on_offline(&self, Delivery { stanza, .. }: &Delivery, router: &Arc<Router>) {
-        let Some(to) = stanza.to.as_ref().filter(|to| to.local().is_some()) else {
-            return;
-        };
-        self.publisher.offer(
-            BestEffortEvent::Push {
-                message: message_event(stanza, to.bare()),
-                details: push_details(stanza, &to.bare(), false),
-            },
-            router.now(),
-        );
-    }
-}
-
 impl OnSession for Events {
     fn on_bound<'a>(
         &'a self,
@@ -164,11 +149,16 @@ fn message_event(stanza: &Stanza, account: BareJid) -> MessageSummary {
 }
 
 /// `archive` is the account or room whose stanza ID the event reports.
-fn push_details(stanza: &Stanza, archive: &BareJid, is_in_room: bool) -> Arc<PushDetails> {
+fn push_details(
+    stanza: &Stanza,
+    notification: Option<&Notification>,
+    archive: &BareJid,
+    is_in_room: bool,
+) -> Arc<PushDetails> {
     Arc::new(PushDetails {
         kind: MessageKind::of(stanza, is_in_room),
         stanza_id: StanzaIds::find(stanza, archive),
-        body: Notification::of(stanza, None, 0).and_then(|notification| notification.body),
+        body: notification.and_then(|notification| notification.body.clone()),
     })
 }
 

@@ -20,8 +20,9 @@ use meerkat_services::events::{BestEffortEvent, BestEffortEvents, MessageSummary
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc};
 use xmpp_core::{BareJid, Jid, Stanza};
 
+use super::mutes::{MuteKey, Mutes};
 use super::{message_event, push_details};
-use crate::push::summary::Topic;
+use crate::push::summary::{Notification, Topic};
 
 /// The maximum number of messages that share their queries to other nodes.
 const BATCH: usize = 1_024;
@@ -41,12 +42,18 @@ struct Recipient {
     remote_sessions: Vec<SessionId>,
     /// Whether the member's blocks of real JIDs apply in the room.
     applies_blocks: bool,
+    /// The member's reserved nick, which counts as a mention in the text.
+    nick: Option<String>,
+    /// Whether the message mentions the member explicitly.
+    is_mentioned: bool,
 }
 
 struct MissedMessage {
     /// The message, with the room as its account.
     summary: MessageSummary,
     details: Arc<PushDetails>,
+    /// The message as mute settings see it.
+    notification: Notification,
     sender: Jid,
     recipients: BTreeMap<BareJid, Recipient>,
     router: Arc<Router>,
@@ -99,6 +106,9 @@ impl RoomPush {
             sender,
             ..
         } = *message;
+        let Some(notification) = Notification::of(stanza, None, 0) else {
+            return;
+        };
         let count = recipients.len();
         // A room that is larger than the queue may use all of it.
         let needed = self.capacity.min(count as u32);
@@ -107,7 +117,8 @@ impl RoomPush {
         };
         let message = MissedMessage {
             summary: message_event(stanza, room.clone()),
-            details: push_details(stanza, room, true),
+            details: push_details(stanza, Some(&notification), room, true),
+            notification,
             sender: sender.clone(),
             recipients,
             router: router.clone(),
@@ -135,15 +146,19 @@ impl RoomPush {
 }
 
 impl MissedMessage {
-    async fn publish(&self, connected: &HashSet<SessionId>, publisher: &BestEffortEvents) {
+    async fn publish(&self, mutes: &Mutes, publisher: &BestEffortEvents) {
+        let mut notification = self.notification.clone();
         for (done, (jid, recipient)) in self.recipients.iter().enumerate() {
-            let mut sessions = recipient.remote_sessions.iter();
-            if sessions.any(|session| connected.contains(session)) {
-                continue;
-            }
+            notification.nick.clone_from(&recipient.nick);
+            notification.topic = if recipient.is_mentioned {
+                Topic::Mention
+            } else {
+                Topic::Groupchat
+            };
+            let is_muted = mutes.silences(jid, &notification, &self.router);
             match self.router.accounts().find(jid).get().await {
                 Ok(Some(account)) if self.is_blocked_by(&account, recipient.applies_blocks) => {}
-                Ok(_) => publisher.offer(self.event_for(jid), self.router.now()),
+                Ok(_) => publisher.offer(self.event_for(jid, is_muted), self.router.now()),
                 Err(error) => {
                     tracing::debug!(%error, "failed to load an account for a push event");
                     return publisher.record_lost(self.recipients.len() - done);
@@ -158,7 +173,7 @@ impl MissedMessage {
             || (applies_blocks && account.hides_author(None, &self.sender))
     }
 
-    fn event_for(&self, account: &BareJid) -> BestEffortEvent {
+    fn event_for(&self, account: &BareJid, is_muted: bool) -> BestEffortEvent {
         // The event belongs to the member's domain, which must not learn who is behind a nick in
         // another domain's room. MUC Light has no nicks.
         let room = &self.summary.account;
@@ -173,6 +188,7 @@ impl MissedMessage {
             },
             sender: reveals_sender.then(|| self.sender.clone()),
             details: self.details.clone(),
+            is_muted,
         }
     }
 }
@@ -191,7 +207,7 @@ fn recipients(message: &RoomMessage<'_>, router: &Router) -> BTreeMap<BareJid, R
     let is_in_room = |entry: &&Entry| {
         joined.contains(&entry.jid) || (is_light && entry.presence != Presence::None)
     };
-    let recipient = |account: &BareJid| {
+    let recipient = |(account, nick): (&BareJid, Option<&String>)| {
         let mut remote_sessions = Vec::new();
         for entry in router.cluster().find(account).iter().filter(is_in_room) {
             match router.locate(entry.session) {
@@ -206,22 +222,27 @@ fn recipients(message: &RoomMessage<'_>, router: &Router) -> BTreeMap<BareJid, R
             Recipient {
                 remote_sessions,
                 applies_blocks,
+                nick: nick.cloned(),
+                is_mentioned: message.mentioned.contains(account),
             },
         ))
     };
-    let notified = members.notified.iter().map(|(account, _)| account);
+    let notified = members
+        .notified
+        .iter()
+        .map(|(account, nick)| (account, nick.as_ref()));
     notified
-        .chain(message.mentioned)
-        .filter(|account| router.reaches(&message.room.jid(), &account.jid(), None))
-        .filter(|account| router.is_served(account.domain()))
-        .filter(|account| account.as_str() != message.sender.bare_str())
+        .chain(message.mentioned.iter().map(|account| (account, None)))
+        .filter(|(account, _)| router.reaches(&message.room.jid(), &account.jid(), None))
+        .filter(|(account, _)| router.is_served(account.domain()))
+        .filter(|(account, _)| account.as_str() != message.sender.bare_str())
         .filter_map(recipient)
         .collect()
 }
 
 /// Queries each remote session once for all messages, and then publishes their events in order.
-async fn publish_batch(batch: Vec<MissedMessage>, publisher: &BestEffortEvents) {
-    let Some(MissedMessage { router, .. }) = batch.first() else {
+async fn publish_batch(mut batch: Vec<MissedMessage>, publisher: &BestEffortEvents) {
+    let Some(router) = batch.first().map(|message| message.router.clone()) else {
         return;
     };
     let sessions: HashSet<SessionId> = batch
@@ -238,8 +259,22 @@ async fn publish_batch(batch: Vec<MissedMessage>, publisher: &BestEffortEvents) 
 matches!(details.of(**session), DetailsLookup::Known(known) if !known.is_hibernating)
 }));
     }
+    let mut keys = HashSet::default();
+    for message in &mut batch {
+        message.recipients.retain(|_, recipient| {
+            let mut sessions = recipient.remote_sessions.iter();
+            !sessions.any(|session| connected.contains(session))
+        });
+        keys.extend(
+            message
+                .recipients
+                .keys()
+                .map(|jid| MuteKey::new(jid, &message.notification)),
+        );
+    }
+    let mutes = Mutes::load(keys, &router).await;
     for message in batch {
-        message.publish(&connected, publisher).await;
+        message.publish(&mutes, publisher).await;
         tokio::task::yield_now().await;
     }
 }

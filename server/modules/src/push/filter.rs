@@ -26,6 +26,61 @@ pub struct Filter<'a> {
     pub router: &'a Router,
 }
 
+/// An account's own settings for a conversation, which apply to all of its devices.
+pub enum ConversationMute {
+    /// The inbox has muted the conversation.
+    Inbox,
+    /// The room's bookmark restricts notifications.
+    Bookmark(Element),
+}
+
+impl ConversationMute {
+    /// Returns `None` if the account wants every notification of the conversation.
+    pub async fn load(
+        account: &AccountInfo,
+        peer: &BareJid,
+        is_groupchat: bool,
+        router: &Router,
+    ) -> Result<Option<ConversationMute>, StoreError> {
+        let extensions = &Extensions::default();
+        let filter = Filter {
+            account,
+            extensions,
+            router,
+        };
+        if filter.is_muted_in_inbox(peer).await? {
+            return Ok(Some(ConversationMute::Inbox));
+        }
+        if !is_groupchat {
+            return Ok(None);
+        }
+        let restricts =
+            |bookmark: &Element| setting_in(bookmark).is_some_and(|it| it != Notify::Always);
+        let bookmark = filter.bookmark(peer).await?;
+        Ok(bookmark.filter(restricts).map(ConversationMute::Bookmark))
+    }
+
+    pub fn silences(
+        &self,
+        notification: &Notification,
+        account: &AccountInfo,
+        router: &Router,
+    ) -> bool {
+        let ConversationMute::Bookmark(bookmark) = self else {
+            return true;
+        };
+        let extensions = &Extensions::default();
+        let filter = Filter {
+            account,
+            extensions,
+            router,
+        };
+        filter
+            .apply_bookmark(notification, Notify::Always, Some(bookmark))
+            .is_none()
+    }
+}
+
 impl Filter<'_> {
     /// Returns the part of the news that the user wants to be notified of.
     pub async fn apply(
@@ -63,15 +118,20 @@ impl Filter<'_> {
         if by_rule == Notify::Never {
             return Ok(None);
         }
-        let rule = self.rule_for(room);
         let bookmark = self.bookmark(room).await?;
-        match by_rule.min(
-            bookmark
-                .as_ref()
-                .and_then(setting_in)
-                .unwrap_or(Notify::Always),
-        ) {
-            Notify::Never => Ok(None),
+        Ok(self.apply_bookmark(notification, by_rule, bookmark.as_ref()))
+    }
+
+    /// Applies the stricter of `by_rule` and the bookmark's setting.
+    fn apply_bookmark(
+        &self,
+        notification: &Notification,
+        by_rule: Notify,
+        bookmark: Option<&Element>,
+    ) -> Option<Notification> {
+        let rule = self.rule_for(&notification.from.bare());
+        match by_rule.min(bookmark.and_then(setting_in).unwrap_or(Notify::Always)) {
+            Notify::Never => None,
             Notify::OnMention if notification.topic == Topic::Groupchat => {
                 let bookmarked = bookmark
                     .and_then(|bookmark| Some(bookmark.find("nick", ns::BOOKMARKS)?.content()));
@@ -90,14 +150,14 @@ impl Filter<'_> {
                     .iter()
                     .filter(|excerpt| self.is_mentioned(excerpt, notification, &nicks))
                     .collect();
-                Ok(mentions.last().map(|newest| Notification {
+                mentions.last().map(|newest| Notification {
                     from: newest.from.clone(),
                     body: newest.body.clone(),
                     messages: mentions.len() as u64,
                     ..notification.clone()
-                }))
+                })
             }
-            Notify::OnMention | Notify::Always => Ok(Some(notification.clone())),
+            Notify::OnMention | Notify::Always => Some(notification.clone()),
         }
     }
 

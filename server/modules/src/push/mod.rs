@@ -9,7 +9,7 @@
 //! Pending notifications are not persisted. Those lost with a node are rebuilt from the offline
 //! queues (`recover.rs`). `lost_sessions.rs` wakes the devices whose sessions were lost with it.
 
-mod filter;
+pub(crate) mod filter;
 pub mod gateway;
 pub mod health;
 mod lost_sessions;

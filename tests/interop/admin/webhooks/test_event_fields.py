@@ -6,7 +6,7 @@ from meerkat_tests.dns import EmptyNameServer
 from meerkat_tests.messages import change, configure, create_light_room, create_room, error_of, join, received, send
 from meerkat_tests.server import DOMAIN, OTHER_DOMAIN, SUBDOMAIN, Server, unique
 from meerkat_tests.waiting import eventually
-from meerkat_tests.xmpp import MUC
+from meerkat_tests.xmpp import MUC, PUBSUB
 from support.clusters import start_cluster, storage
 from support.webhook_receiver import Receiver, wait_until_drained
 
@@ -160,6 +160,36 @@ def test_offline_members_of_a_muc_light_room(server, backend, earlier, tenant, l
     assert "body" not in tenant.expect("push.room", message_id=id)
     assert "body" not in earlier.expect("push", message_id=chat(server, romeo.account.jid, offline.jid))
     assert earlier.select("push.room") == []
+
+
+def test_push_events_of_muted_conversations(server, backend, log_in):
+    romeo, nurse, juliet = (log_in(server.account()) for _ in range(3))
+    account, usual = juliet.account, server.account()
+    received(juliet, chat(server, romeo.account.jid, account.jid))
+    muted, never, on_mention = (create_light_room(romeo, account, usual) for _ in range(3))
+    for jid in (romeo.account.jid, muted):
+        juliet.set(f"<query xmlns='erlang-solutions.com:xmpp:inbox:0#conversation' jid='{jid}'><mute>3600</mute></query>")
+    for room, setting in ((never, "never"), (on_mention, "on-mention")):
+        notify = f"<extensions><notify xmlns='urn:xmpp:notification-settings:1'><{setting}/></notify></extensions>"
+        item = f"<item id='{room}'><conference xmlns='urn:xmpp:bookmarks:1'><nick>Jule</nick>{notify}</conference></item>"
+        juliet.set(f"<pubsub xmlns='{PUBSUB}'><publish node='urn:xmpp:bookmarks:1'>{item}</publish></pubsub>")
+    juliet.stop()
+
+    backend.expect("push", message_id=chat(server, romeo.account.jid, account.jid), muted=True)
+    backend.expect("push", message_id=chat(server, nurse.account.jid, account.jid), muted=False)
+    cases = [(muted, "Jule!", True), (never, "Jule!", True), (on_mention, "Hello", True), (on_mention, "Jule!", False)]
+    for room, body, is_muted in cases:
+        id = post(romeo, room, f"<body>{body}</body>")
+        backend.expect("push.room", message_id=id, account=account.jid, muted=is_muted)
+        backend.expect("push.room", message_id=id, account=usual.jid, muted=False)
+
+
+def test_a_blocked_message_is_marked(server, backend, log_in):
+    romeo, juliet = log_in(server.account()), log_in(server.account())
+    for to in (romeo, juliet):
+        backend.expect(ACCEPTED, message_id=send(romeo, to.account.jid, "<body>Hello</body>"), sender_only=None)
+    block(juliet, romeo.account.jid)
+    backend.expect(ACCEPTED, message_id=send(romeo, juliet.account.jid, "<body>Hello</body>"), sender_only=True)
 
 
 def test_absent_members_of_a_muc_room(server, backend, log_in):

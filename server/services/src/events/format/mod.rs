@@ -186,6 +186,8 @@ impl EventFormatter {
         let id = ids.get(recipients).map_or("", |(_, id)| id);
         let one = bare(reported.from);
         let other = bare(reported.to);
+        // The row does not record why: the recipient may block the sender, or not exist.
+        let is_sender_only = one != other && message.owners.iter().all(|owner| owner.role.sent);
         let key = if one <= other {
             format!("{one} {other}")
         } else {
@@ -196,6 +198,9 @@ impl EventFormatter {
                 "stanza_ids",
                 ids.iter().map(|(account, id)| (*account, id.as_str())),
             );
+            if is_sender_only {
+                event.boolean("sender_only", true);
+            }
         })
     }
 
@@ -334,6 +339,8 @@ pub enum BestEffortEvent {
         message: MessageSummary,
         /// Its content.
         details: Arc<PushDetails>,
+        /// Whether the account has muted the conversation.
+        is_muted: bool,
     },
     /// A room accepted a message that no connected session of a member receives.
     RoomPush {
@@ -343,6 +350,8 @@ pub enum BestEffortEvent {
         sender: Option<Jid>,
         /// The content of the message.
         details: Arc<PushDetails>,
+        /// Whether the member's settings for the room silence this message.
+        is_muted: bool,
     },
     /// The presence of a session changed.
     Presence {
@@ -429,9 +438,14 @@ impl EventFormatter {
                     payload: event.finish(),
                 }
             }
-            BestEffortEvent::Push { message, details } => {
+            BestEffortEvent::Push {
+                message,
+                details,
+                is_muted,
+            } => {
                 let mut event = start_event(topic, None, &time, BASE_CAPACITY);
                 message.write_fields(&mut event, message.from.as_ref());
+                event.boolean("muted", *is_muted);
                 details.write_fields(&mut event, push_body);
                 Event {
                     topic,
@@ -443,10 +457,12 @@ impl EventFormatter {
                 message,
                 sender,
                 details,
+                is_muted,
             } => {
                 let mut event = start_event(topic, None, &time, BASE_CAPACITY);
                 message.write_fields(&mut event, sender.as_ref());
                 event.text_or_null("room", message.from.as_ref().map(Jid::bare_str));
+                event.boolean("muted", *is_muted);
                 details.write_fields(&mut event, push_body);
                 Event {
                     topic,

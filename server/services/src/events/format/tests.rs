@@ -319,7 +319,12 @@ fn best_effort_events_are_formatted() {
         stanza_id: None,
         body: Some("hi".into()),
     });
-    let (_, event) = reported(BestEffortEvent::Push { message, details });
+    let (_, event) = reported(BestEffortEvent::Push {
+        message,
+        details,
+        is_muted: true,
+    });
+    assert_eq!(event["muted"], json!(true));
     assert_eq!(event.get("body"), None);
     assert_eq!((&event["event"], event.get("id")), (&json!("push"), None));
     let status = Some("\u{1f339}".repeat(1_000));
