@@ -4,6 +4,7 @@ Standard input has the stanzas, separated by NUL. Each is parsed twice in one st
 """
 import ctypes
 import sys
+from collections.abc import Callable
 from functools import partial
 from xml.etree import ElementTree
 from xml.parsers import expat
@@ -47,8 +48,9 @@ def fast_xml(stream: bytes) -> None:
 
 def main() -> None:
     libxml2 = Libxml2()
-    parsers = {"ElementTree": ElementTree.fromstring, "fast_xml": fast_xml, "libxml2": libxml2.parse,
-               "libxml2 with entities": partial(libxml2.parse, options=XML_PARSE_NOENT)}
+    parsers: dict[str, Callable[[bytes], object]] = {
+        "ElementTree": ElementTree.fromstring, "fast_xml": fast_xml, "libxml2": libxml2.parse,
+        "libxml2 with entities": partial(libxml2.parse, options=XML_PARSE_NOENT)}
     for stanza in sys.stdin.buffer.read().split(b"\0"):
         for name, parse in parsers.items():
             try:

@@ -79,7 +79,7 @@ async fn get(admin: &Admin, arguments: GetPrivate) -> Result<String, Refusal> {
 
 async fn set(admin: &Admin, arguments: SetPrivate) -> Result<String, Refusal> {
     require_module(admin)?;
-    let element = Element::parse(arguments.element_string.as_bytes()).map_err(|error| {
+    let element = Element::parse_input(arguments.element_string.as_bytes()).map_err(|error| {
         let why = error.text.as_deref().unwrap_or(error.condition.as_str());
         bad(&format!("elementString is not one XML element: {why}"))
     })?;

@@ -184,6 +184,18 @@ async def bosh_is_served_by_any_node():
 
 
 @short
+async def a_bosh_session_outlasts_large_cdata_and_a_refused_namespace():
+    server = await Meerkat().start()
+    friend = await client(server)
+    async with http() as session, asyncio.timeout(lab.PATIENCE):
+        page = await Bosh(session, [server]).log_in(friend)
+        content = (f"<message to='{friend.full}'><body><![CDATA[{'<td>1</td>' * 15_000}last]]></body></message>"
+                   f"<message to='{friend.full}'><x xmlns='a b'/></message>")
+        await page.ask(content, "a namespace name is not a valid URI")
+        await friend.expect("last</body>")
+
+
+@short
 async def a_bosh_request_to_repeat_gets_status_503():
     """strophe.js repeats a request only after a 5xx status, which `Bosh.post` checks."""
     server = await Meerkat().start()

@@ -376,7 +376,8 @@ fn check_size(xml: &[u8], admin: &Admin) -> Result<(), Refusal> {
 /// Parses a stanza with the same validation as a client's stanza.
 fn read(xml: &[u8], admin: &Admin) -> Result<Stanza, Refusal> {
     check_size(xml, admin)?;
-    parse(xml).map_err(|error| {
+    let max_bytes = admin.node.config().limits.stanza_bytes as usize;
+    parse_with(xml, |xml| Stanza::read_input(xml, max_bytes)).map_err(|error| {
         let condition = error.condition.as_str();
         let why = error.text.map_or_else(
             || condition.to_owned(),
@@ -388,12 +389,19 @@ fn read(xml: &[u8], admin: &Admin) -> Result<Stanza, Refusal> {
 
 /// Parses a stanza. An IQ gets an `id` if it has none, which the parser would reject.
 pub(crate) fn parse(xml: &[u8]) -> Result<Stanza, StreamError> {
-    Stanza::read(xml).or_else(|error| {
+    parse_with(xml, Stanza::read)
+}
+
+fn parse_with(
+    xml: &[u8],
+    read: impl Fn(&[u8]) -> Result<Stanza, StreamError>,
+) -> Result<Stanza, StreamError> {
+    read(xml).or_else(|error| {
         let Some(rest) = xml.strip_prefix(b"<iq") else {
             return Err(error);
         };
         let start = format!("<iq id='{}'", new_id());
-        Stanza::read(&[start.as_bytes(), rest].concat()).map_err(|_| error)
+        read(&[start.as_bytes(), rest].concat()).map_err(|_| error)
     })
 }
 

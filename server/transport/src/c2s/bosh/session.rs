@@ -225,9 +225,10 @@ impl BoshSession {
         if body.elements().next().is_none() {
             self.input.push(b' ');
         }
-        // A stanza without a namespace is treated as `jabber:client`.
+        // A stanza without a namespace is treated as `jabber:client`. Escaping must not make it
+        // exceed the stream's size limit.
         body.elements()
-            .for_each(|element| element.write(HTTPBIND, &mut self.input));
+            .for_each(|element| element.write_compact(HTTPBIND, &mut self.input));
         if body.attribute("type") == Some("terminate") {
             self.input.extend(Piece::End.standalone().concat());
             self.stage = Stage::Closing;
