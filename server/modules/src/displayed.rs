@@ -63,6 +63,7 @@ impl OnSent for Displayed {
         );
         let mut request = Request::new(&self.0, account.jid.clone(), Some(account.clone()), router);
         let session = routed.session().cloned();
+        request.own_session = session.as_ref().map(|session| session.id);
         if session.is_some() && is_receipt_or_marker(&routed.stanza) {
             request.deferral = router.deferred_writes().defer(account.jid.as_str());
         }

@@ -78,7 +78,7 @@ pub use blocking::read_privacy_rule;
 pub use external_services::ServiceList;
 use filter::MessageFilter;
 use groups::GroupSync;
-pub use inbox::{Conversation, ConversationPage, Conversations, LastMessage, Recency, flush_bin};
+pub use inbox::{Conversation, ConversationPage, Conversations, LastMessage, flush_bin};
 use muc::Rooms;
 pub use private_xml::{COLLECTION as PRIVATE_XML_COLLECTION, key_of as private_xml_key};
 use pubsub::Pubsub;

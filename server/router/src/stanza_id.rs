@@ -97,7 +97,9 @@ impl StanzaIds {
         (of.0 >> 40 == 0).then_some(id)
     }
 
-    fn decrypt(&self, text: &str) -> Option<(AccountNumber, MessageId)> {
+    /// Returns the archive and the message that an ID denotes. Both are arbitrary numbers for a text
+    /// that only has the form of an ID.
+    pub fn decrypt(&self, text: &str) -> Option<(AccountNumber, MessageId)> {
         let bytes: [u8; 16] = URL_SAFE_NO_PAD.decode(text).ok()?.try_into().ok()?;
         let mut block = Block::<Aes128>::from(bytes);
         self.cipher.decrypt_block(&mut block);

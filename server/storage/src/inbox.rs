@@ -8,6 +8,8 @@ use crate::MessageId;
 
 /// The collection that stores the settings, keyed by the other party's JID.
 pub const CONVERSATION_SETTINGS: &str = "inbox settings";
+/// The key of the settings for conversations that have none of their own. Only an import sets it.
+pub const OTHER_PEERS: &str = "";
 
 /// The settings of one conversation.
 #[derive(Clone, Default, Serialize, Deserialize)]

@@ -9,6 +9,7 @@ mod delayed_rooms;
 mod disconnects;
 mod equivalence;
 mod fan_out;
+mod inbox;
 mod lagging_table;
 mod links;
 mod liveness;

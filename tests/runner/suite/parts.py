@@ -328,8 +328,10 @@ def dist_program(name):
 
 def as_shipped(plan, job):
     """Gives the job the programs that ship, if the form lists it."""
-    if job.name not in plan.form.shipped:
-        return job
+    return optimized(plan, job) if job.name in plan.form.shipped else job
+
+
+def optimized(plan, job):
     return replace(job, environment={**job.environment, "MEERKAT_BIN": str(dist_program("meerkat"))},
                    builds=(dist_build(plan), *job.builds))
 
@@ -532,8 +534,8 @@ def storms(plan):
 def speed(plan):
     jobs = [rust_job(plan, name, suite, tests, "--test-threads=1", limit=3600)
             for name, suite in plan.suites.items() if (tests := thresholds.rust_tests(suite))]
-    jobs.append(job(plan, "admin", ["tests/interop/admin/run", "--long", "-k", admin_thresholds(plan)], limit=3600,
-                    environment=admin_sizes(plan)))
+    command = ["tests/interop/admin/run", "--long", "-k", admin_thresholds(plan)]
+    jobs.append(optimized(plan, job(plan, "admin", command, limit=3600, environment=admin_sizes(plan))))
     return [*jobs, docker_job(plan, *docker_thresholds(plan))]
 
 

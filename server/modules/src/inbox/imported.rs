@@ -3,12 +3,12 @@
 
 use meerkat_base::time::Millis;
 use meerkat_services::conversation::reference::Reference;
-use meerkat_storage::inbox::{CONVERSATION_SETTINGS, ConversationSettings, ReadMark};
+use meerkat_storage::inbox::{CONVERSATION_SETTINGS, ConversationSettings, OTHER_PEERS, ReadMark};
 use meerkat_storage::records::encode;
 use meerkat_storage::{AccountNumber, MessageId, Write};
 use xmpp_core::{BareJid, Stanza};
 
-use super::conversations::{COLLECTION_BYTES, DELETED, INBOX, OTHER_PEERS};
+use super::conversations::{COLLECTION_BYTES, DELETED, INBOX};
 use super::replay::EventKind;
 
 /// Returns whether the inbox can show a stanza as the last message of a conversation.

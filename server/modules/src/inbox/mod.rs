@@ -27,7 +27,7 @@ use xmpp_core::{Element, Stanza, StanzaError, Type, forms, ns};
 
 pub use bin::flush_bin;
 use conversations::BIN;
-pub use conversations::{Conversation, ConversationPage, Conversations, LastMessage, Recency};
+pub use conversations::{Conversation, ConversationPage, Conversations, LastMessage};
 
 const INBOX: &str = "urn:xmpp:inbox:1";
 const PAGE: usize = 1_000;

@@ -11,6 +11,9 @@ use meerkat_storage::{MessageId, Store, StoreError};
 use serde::Serialize;
 use xmpp_core::{BareJid, Element, ns};
 
+use crate::muc::log::Mark;
+use crate::pubsub::positions::stanza_id_in;
+
 /// Maximum number of items read from the PEP node, newest first.
 const ITEMS: u64 = 10_000;
 
@@ -56,10 +59,7 @@ impl DisplayedMarks {
             .into_iter()
             .filter_map(|item| {
                 let displayed = Element::parse(&item.payload).ok()?;
-                let id = displayed
-                    .find("stanza-id", ns::STANZA_ID)?
-                    .attribute("id")?
-                    .to_owned();
+                let id = stanza_id_in(&displayed)?.to_owned();
                 Some((item.id, (id, item.published)))
             });
         Ok(DisplayedMarks(items.collect()))
@@ -77,6 +77,7 @@ impl DisplayedMarks {
             Some((id, time)) => archive.find(id).await?.map(|id| (id, *time)),
             None => None,
         };
+        let item = item.filter(|(id, _)| Mark::is_saved(*id));
         let (displayed, displayed_at) = item.unwrap_or_default();
         Ok(ReadPosition {
             mark,
@@ -87,6 +88,15 @@ impl DisplayedMarks {
 }
 
 impl ReadPosition {
+    /// Drops the published position.
+    pub fn without_displayed(self) -> ReadPosition {
+        ReadPosition {
+            mark: self.mark,
+            displayed: MessageId(0),
+            displayed_at: 0,
+        }
+    }
+
     /// Drops an "unread" mark that later reading has cancelled. `seen` is the time of the last own
     /// message or marker.
     pub fn as_of(self, seen: Millis) -> ReadPosition {

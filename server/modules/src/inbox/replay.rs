@@ -2,7 +2,7 @@
 
 use meerkat_base::time::Millis;
 use meerkat_services::conversation::reference::Reference;
-use meerkat_services::conversation::{Author, Entry, EntryKind, Timeline};
+use meerkat_services::conversation::{Author, Entry, EntryKind, Message, Timeline};
 use meerkat_storage::MessageId;
 use xmpp_core::{BareJid, Stanza};
 
@@ -13,8 +13,11 @@ pub struct Event {
     pub author: BareJid,
     /// Whether the owner of the inbox sent the stanza.
     pub is_own: bool,
+    /// Whether the owner of the inbox caused the stanza, such as a room's notification of its own
+    /// change. It is then never unread.
+    pub is_caused_by_account: bool,
     pub kind: EventKind,
-    entry: Entry,
+    pub entry: Entry,
 }
 
 pub enum EventKind {
@@ -37,8 +40,6 @@ pub struct Replay {
     pub read_to: MessageId,
     /// The time at which the account last sent a message or a marker.
     pub seen: Millis,
-    /// The number of stanzas that were read, including those that are no events.
-    pub scanned: usize,
     /// Whether expiry or a room's anonymity can make another message the last one.
     pub is_last_provisional: bool,
     /// The newest correction whose original may be older than the events.
@@ -81,9 +82,20 @@ impl Event {
             time,
             author,
             is_own,
+            is_caused_by_account: is_own,
             kind: entry.kind.clone().into(),
             entry,
         })
+    }
+
+    /// Returns false for another party's marker or reaction. The account may mark the fallback body
+    /// of a reaction.
+    pub fn is_relevant(&self) -> bool {
+        match self.kind {
+            EventKind::Reference(Reference::Displayed(_)) => self.is_own,
+            EventKind::Reference(Reference::Reaction(_)) => self.is_own || self.entry.has_content,
+            _ => true,
+        }
     }
 }
 
@@ -96,20 +108,23 @@ impl Replay {
         is_complete: bool,
         stanza_id: impl Fn(&str) -> Option<MessageId>,
     ) -> Replay {
-        let shown = events
-            .iter()
-            .filter(|event| !matches!(event.kind, EventKind::Notice));
-        let timeline = Timeline::of(shown.map(|event| &event.entry), |_| is_complete, stanza_id);
+        // A marker may name a notice, so the timeline needs them.
+        let entries = events.iter().map(|event| &event.entry);
+        let timeline = Timeline::of(entries, |_| is_complete, stanza_id);
+        let event_of = |message: &Message<'_>| {
+            &events[events.partition_point(|event| event.id < message.original.id)]
+        };
+        let shown = || {
+            let messages = timeline.messages.iter();
+            messages.filter(|message| !matches!(event_of(message).kind, EventKind::Notice))
+        };
         let account = events
             .iter()
             .find(|event| event.is_own)
             .map(|own| own.author.as_str());
         let reading = timeline.reading(account.unwrap_or_default());
-        let received = || {
-            let messages = timeline.messages.iter();
-            messages.filter(|message| Some(message.original.author.bare_str()) != account)
-        };
-        let last = timeline.messages.last();
+        let received = || shown().filter(|message| !event_of(message).is_caused_by_account);
+        let last = shown().next_back();
         Replay {
             last: last.map(|last| (last.original.id, last.original.time)),
             correction: last.and_then(|last| Some(last.shown_correction()?.id)),
@@ -122,7 +137,7 @@ impl Replay {
             received: received()
                 .filter_map(|message| (!message.is_removed).then_some(message.original.id))
                 .collect(),
-            ..Replay::default()
+            is_last_provisional: false,
         }
     }
 

@@ -82,6 +82,11 @@ impl Mark {
             MessageId(1 << 63 | self.unsaved)
         }
     }
+
+    /// Returns whether a result of [`Mark::id`] is that of a saved message.
+    pub fn is_saved(id: MessageId) -> bool {
+        id.0 >> 63 == 0
+    }
 }
 
 impl Message {

@@ -18,6 +18,7 @@ use xmpp_core::{BareJid, Jid};
 
 use super::events::Notice;
 use super::node::{Node, SUBSCRIBED};
+use super::positions::KnownPositions;
 
 /// Maximum age of cached last items if other cluster nodes can write, so that a lost event causes
 /// only temporary staleness.
@@ -48,6 +49,7 @@ pub struct Cache {
     /// Subscribers by node number, with the node's `audience` counter when they were read.
     subscribers: Mutex<SizeLimitedLru<u64, (u64, Subscribers), { 64 << 20 }>>,
     last: Mutex<LastByAccount>,
+    pub positions: KnownPositions,
 }
 
 #[derive(Default)]
@@ -267,7 +269,9 @@ impl Cache {
         self.invalidate_all_last_items();
     }
 
+    /// Also drops the read positions, which depend on the same events.
     pub fn invalidate_all_last_items(&self) {
+        self.positions.clear();
         let last = &mut *self.last.lock();
         last.events += 1;
         last.cleared = last.events;

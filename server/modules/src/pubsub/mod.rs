@@ -14,6 +14,7 @@ pub mod import;
 mod maintenance;
 pub mod node;
 pub(crate) mod pep;
+pub(crate) mod positions;
 mod request;
 pub(crate) mod service;
 mod views;

@@ -7,7 +7,7 @@ use meerkat_storage::MessageId;
 use memchr::memmem::Finder;
 use xmpp_core::{BareJid, Jid, Stanza, ns};
 
-use super::reference::{Reference, has_content, is_tombstone, sender_ids};
+use super::reference::{KEEP_UNREAD, Reference, has_content, is_tombstone, sender_ids};
 
 /// A stanza that affects a conversation. Receipts, chat states and call signaling do not.
 #[derive(Debug, Clone)]
@@ -26,6 +26,8 @@ pub struct Entry {
     pub former_id: Option<String>,
     /// False for a tombstone, and for a reference without a fallback body.
     pub has_content: bool,
+    /// Whether the sender has not read the earlier messages, as with an automatic reply.
+    pub keeps_unread: bool,
 }
 
 /// The effect of an [`Entry`].
@@ -60,6 +62,7 @@ impl Entry {
             sender_ids: sender_ids(stanza),
             former_id: None,
             has_content: has_content(stanza),
+            keeps_unread: stanza.payload.has("keep-unread", KEEP_UNREAD),
         })
     }
 

@@ -5,6 +5,9 @@ use xmpp_core::{ChildRef, Stanza, Type, ns};
 
 /// Last Message Correction (XEP-0308).
 pub const CORRECTION: &str = "urn:xmpp:message-correct:0";
+/// The namespace of `<keep-unread/>`, which marks a message that implies no reading. Its tombstone
+/// keeps the element.
+pub const KEEP_UNREAD: &str = "urn:meerkat:inbox:0";
 const RETRACTION_0: &str = "urn:xmpp:message-retract:0";
 /// MongooseIM's variant of the older form, which names the message's stanza ID.
 pub const RETRACTION_BY_STANZA_ID: &str = "urn:esl:message-retract-by-stanza-id:0";
@@ -119,6 +122,7 @@ pub fn is_tombstone(stanza: &Stanza) -> bool {
         ns::OCCUPANT_ID,
         ns::MUC_USER,
         ns::DELAY,
+        KEEP_UNREAD,
     ];
     let is_remainder =
         |child: ChildRef| identifying.contains(&child.ns) || TOMBSTONES.contains(&child.ns);

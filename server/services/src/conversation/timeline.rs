@@ -158,7 +158,9 @@ impl<'a> Timeline<'a> {
     /// Appends a message, and returns its index.
     fn add(&mut self, entry: &'a Entry) -> usize {
         // XEP-0430 section 4: sending a message marks all earlier ones as read.
-        self.read(entry, entry.id);
+        if !entry.keeps_unread {
+            self.read(entry, entry.id);
+        }
         self.messages.push(Message {
             original: entry,
             corrections: Vec::new(),

@@ -3,10 +3,12 @@ import random
 from dataclasses import dataclass
 
 import pytest
+import speed
 from meerkat_tests.databases import PostgresServer
 from meerkat_tests.messages import change, received, send
 from meerkat_tests.server import DOMAIN
 from meerkat_tests.xmpp import PUBSUB, Session
+from support.large_database import call_all, fill_inbox, timed_call
 from support.rooms import light_room, muc_room, refusal
 
 MDS = "urn:xmpp:mds:displayed:0"
@@ -227,6 +229,36 @@ def test_a_room_moves_to_the_first_page_when_a_correction_outlives_its_original(
     assert counts(juliet, limit=1) == [(talk.peer, 1)]
 
 
+def test_a_room_has_its_name_and_fields(server):
+    juliet = server.account("juliet")
+    notify(juliet, f"shop@{DOMAIN}")
+    hall = muc_room(server, juliet)
+    server.call("muc/changeRoomConfiguration", room=hall, set=["roomname=<Hall>"])
+    server.call("muc/sendSystemMessage", room=hall, body="Welcome")
+    light_room(server, juliet, name="Order", customFields=[{"key": "orderId", "value": "42"}])
+    group, hall, chat = conversations(juliet)
+    assert (group["name"], group["unread"]) == ("Order", 0) and {"key": "orderId", "value": "42"} in group["options"]
+    assert [(one["name"], one["options"]) for one in (hall, chat)] == [("<Hall>", []), (None, [])]
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("store", ["sqlite", "postgres"])
+@pytest.mark.parametrize("kind", ["chats", "groups"])
+def test_the_first_page_of_1000_conversations_arrives_in_time(start_server, request, store, kind):
+    settings = {"limits": {"connections_per_address": "none"}, "modules": {"offline": {"enabled": False}}}
+    if store == "postgres":
+        settings["storage"] = {"postgres": {"url": request.getfixturevalue("postgres_url")}}
+    server = start_server(settings)
+    reader = server.account("reader")
+    peers, messages = fill_inbox(server, reader, kind, 1_000, 20)
+    call_all(server, "stanza/sendMessage", messages[:1])
+    milliseconds, page = timed_call(server, "inbox/listConversations", {"user": reader.jid, "limit": 50})
+    server.stop()
+    print(f"the first page of {kind} on {store}: {milliseconds:.0f} ms")
+    assert (len(page["items"]), page["items"][0]["with"]) == (50, peers[0])
+    speed.assert_under("the first page", milliseconds / 1_000, 0.1)
+
+
 def test_errors(server):
     juliet, shop, bank = server.account("juliet"), f"shop@{DOMAIN}", f"bank@{DOMAIN}"
     assert refusal(server, "inbox/listConversations", user=f"missing@{DOMAIN}")[0] == 404
@@ -288,8 +320,8 @@ def test_a_count_does_not_depend_on_earlier_requests(server):
         for children in ["<body>news</body>"] + [MARKER] * 39:
             send_to_room(romeo, room, children)
         [(_, unread)] = counts(polling)
-    # A room's latest 1,000 stanzas count.
-    assert unread == counts(absent)[0][1] == 25
+    # The notification that added the member counts too.
+    assert unread == counts(absent)[0][1] == 29
 
 
 @pytest.mark.long

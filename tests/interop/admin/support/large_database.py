@@ -1,11 +1,19 @@
-"""Fills a server's SQLite database with many accounts or rooms, and measures the requests that list them."""
+"""Fills a server's database with many accounts, rooms or conversations, and measures the requests that list them."""
+import json
 import re
 import sqlite3
 import time
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
+from http.client import HTTPConnection
 from pathlib import Path
 
 from meerkat_tests import http
+from meerkat_tests.server import DOMAIN
+
+from support.rooms import light_room
+
+CONNECTIONS = 16
 
 
 def copy_jid(number, domain):
@@ -31,6 +39,35 @@ def add_copies(server, jid, count):
                WHERE number > ? AND owner = ? AND collection IN ('room', 'affiliation')""",
             [newest, number],
         )
+
+
+def fill_inbox(server, reader, kind, conversations, length):
+    """Gives an account "chats" or "groups" with interleaved messages. Returns their JIDs, and the arguments of a send to each."""
+    if kind == "chats":
+        peers = [f"peer{number}@{DOMAIN}" for number in range(conversations)]
+        headers = [{"from": peer, "to": reader.jid, "allowUnknownSender": True} for peer in peers]
+    else:
+        owners = [server.account("owner") for _ in range(20)] * (conversations // 20)
+        peers = [light_room(server, owner, reader) for owner in owners]
+        headers = [{"from": owner.jid, "to": room, "type": "groupchat"} for owner, room in zip(owners, peers, strict=True)]
+    messages = [{**header, "body": "x" * 100} for header in headers]
+    call_all(server, "stanza/sendMessage", messages * length)
+    return peers, messages
+
+
+def call_all(server, command, requests):
+    headers = {**http.bearer(server.token), "Content-Type": "application/json"}
+
+    def call_share(first):
+        with closing(HTTPConnection(server.address, server.ports["api"], timeout=60)) as connection:
+            for arguments in requests[first::CONNECTIONS]:
+                connection.request("POST", f"/v1/{command}", json.dumps(arguments).encode(), headers)
+                response = connection.getresponse()
+                body = response.read()
+                assert response.status == 200, body
+
+    with ThreadPoolExecutor(CONNECTIONS) as pool:
+        list(pool.map(call_share, range(CONNECTIONS)))
 
 
 def timed_call(server, command, arguments):

@@ -13,6 +13,8 @@ from support.graphql import GraphQL, as_user
 from support.rooms import MUC_SERVICE, light_room
 
 CHECK_AUTH = "{ checkAuth { username authStatus } }"
+# The categories with operations that MongooseIM lacks.
+EXTENDED = {"inbox"}
 WRONG = (401, "wrong_credentials")
 
 
@@ -23,7 +25,11 @@ def contacts(api):
 def test_the_schema_has_mongooseims_shapes(server):
     anonymous = GraphQL(server, {}, "graphql-user")
     schema = graphql.build_client_schema(anonymous.post(graphql.get_introspection_query()).json["data"])
-    assert graphql_shapes.shapes(schema) == graphql_shapes.read(Path(__file__).with_name("mongooseim_user_shapes.txt"))
+    shapes = graphql_shapes.shapes(schema)
+    expected = graphql_shapes.read(Path(__file__).with_name("mongooseim_user_shapes.txt"))
+    for category in shapes.keys() | expected.keys():
+        ours, theirs = shapes[category], expected.get(category, set())
+        assert ours >= theirs if category in EXTENDED else ours == theirs, category
 
 
 def test_check_auth(server):

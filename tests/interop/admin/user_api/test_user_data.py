@@ -1,8 +1,9 @@
 """The user API's categories other than rooms. The cases are the `user_*` ones of MongooseIM 6.8.0's
 big_tests/tests/graphql_CATEGORY_SUITE.erl, and the codes those of its `*_api.erl` modules."""
 import pytest
-from meerkat_tests.server import DOMAIN
+from meerkat_tests.server import DOMAIN, OTHER_DOMAIN
 from support.graphql import Enum, GraphQL, as_user
+from support.rooms import light_room
 
 NOBODY = f"nobody@{DOMAIN}"
 PAST = "2022-04-17T12:58:30.000000Z"
@@ -49,6 +50,29 @@ def test_private_storage_inbox_upload_and_token(server, alice, bob):
     assert slot["getUrl"].endswith("/a.txt") and "a.txt" in slot["putUrl"]
     assert api.mutate("httpUpload.getUrl", "putUrl", filename="a", size=1 << 40, timeout=60).code == "file_too_large_error"
     assert api.mutate("token.requestToken", "access").code == api.mutate("token.revokeToken").code == "not_supported"
+
+
+def test_a_user_reads_and_marks_only_its_own_conversations(server, alice, bob):
+    room = light_room(server, bob, alice, name="Order", customFields=[{"key": "orderId", "value": "42"}])
+    server.call("stanza/sendMessage", **{"from": bob.jid}, to=alice.jid, body="Hi")
+    for stranger in (server.account("eve"), server.account("alice", OTHER_DOMAIN)):
+        api = as_user(stranger)
+        assert api.query("inbox.listConversations", "with").value == []
+        assert api.query("inbox.countUnread", "unread").value == {"unread": 0}
+        assert [api.mutate("inbox.markAsRead", "unread", with_=peer).code for peer in (bob.jid, room)] == ["not_found"] * 2
+        assert api.query("inbox.listConversations", "with", user=alice.jid).errors
+
+    api = as_user(alice)
+    fields = "with kind name options { key value } unread box mutedUntil cursor"
+    last = "lastMessage { id stanzaId sender body timestamp edited removed stanza }"
+    [chat] = api.query("inbox.listConversations", f"{fields} {last}", limit=1).value
+    [group] = api.query("inbox.listConversations", f"{fields} {last}", after=chat["cursor"], unreadOnly=True).value
+    assert [chat, group] == server.call("inbox/listConversations", user=alice.jid)
+    assert group["name"] == "Order" and {"key": "orderId", "value": "42"} in group["options"]
+    assert api.mutate("inbox.markAsRead", "with unread", with_=bob.jid).value == {"with": bob.jid, "unread": 0}
+    totals = api.query("inbox.countUnread", "unread unreadConversations conversations").value
+    assert totals == {"unread": 1, "unreadConversations": 1, "conversations": 2}
+    assert api.query("inbox.listConversations", "with", after="nonsense").code == "bad_request"
 
 
 def test_sessions_omit_an_operators_subscription(server, alice, log_in):

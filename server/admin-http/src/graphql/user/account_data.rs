@@ -38,10 +38,15 @@ pub const HTTP_UPLOAD: Category = Category {
 
 pub const INBOX: Category = Category {
     schema: schema_file!("inbox"),
-    operations: &[inbox::CATEGORY
-        .row("inbox/flushUserBin")
-        .named("flushBin")
-        .user_as("user")],
+    operations: &[
+        Operation::command("inbox/listConversations").user_as("user"),
+        Operation::command("inbox/countUnread").user_as("user"),
+        Operation::command("inbox/markAsRead").user_as("user"),
+        inbox::CATEGORY
+            .row("inbox/flushUserBin")
+            .named("flushBin")
+            .user_as("user"),
+    ],
     ..inbox::CATEGORY
 };
 

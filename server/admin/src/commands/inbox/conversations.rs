@@ -1,20 +1,26 @@
 //! The commands of `meerkatctl inbox` that list an account's conversations and mark them as read.
 
+use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
 
 use futures_util::future::try_join_all;
 use meerkat_config::HostedService;
-use meerkat_modules::{Conversation, ConversationPage, Conversations, LastMessage, Recency};
+use meerkat_modules::muc::record::RoomRecord;
+use meerkat_modules::{Conversation, ConversationPage, Conversations, LastMessage};
 use meerkat_router::account_cache::AccountInfo;
 use meerkat_services::accounts::AccountError;
 use meerkat_services::conversation::reference::{CORRECTION, has_content};
-use meerkat_storage::{Account, MessageId};
+use meerkat_storage::records::decode;
+use meerkat_storage::rooms::ROOM;
+use meerkat_storage::{Account, AccountNumber, MessageId};
 use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
 use xmpp_core::{Type, ns};
 
 use super::require_module;
+use crate::commands::muc::list::title;
+use crate::commands::muc_light::room::RoomOption;
 use crate::commands::shared::account_data::{hosted_account, module_error, query_as};
 use crate::commands::shared::args;
 use crate::commands::shared::page::{PageArgs, PageSender};
@@ -24,6 +30,8 @@ use crate::{Admin, Code, ItemSender, Refusal};
 
 /// The number of last messages that are read concurrently.
 const CONCURRENT_READS: usize = 4;
+/// The number of rooms whose records are read together.
+const RECORDS_PER_READ: usize = 200;
 /// A disco feature that is offered whenever PEP runs.
 const DISPLAYED_SYNCHRONIZATION: &str = "urn:xmpp:mds:server-assist:0";
 
@@ -76,6 +84,12 @@ pub(super) struct ConversationEntry {
     with: String,
     /// `chat`, `muc` or `muc_light`.
     kind: String,
+    /// The name of a room, which may be empty; `null` for a chat.
+    #[serde(default)]
+    name: Option<String>,
+    /// All configuration fields of a MUC Light room, including the custom ones, ordered by key.
+    #[serde(default)]
+    options: Vec<RoomOption>,
     /// The number of unread messages. In a room, it stops at 100.
     unread: u64,
     last_message: ConversationMessage,
@@ -179,20 +193,24 @@ pub(super) async fn list(
     // This repeats only if a last message has just expired.
     loop {
         let found = inbox.list_active(wanted).await.map_err(failed)?;
-        for chunk in found.chunks(CONCURRENT_READS) {
-            let reads = try_join_all(chunk.iter().map(|one| inbox.last_message(one)));
-            for (conversation, last) in chunk.iter().zip(reads.await.map_err(failed)?) {
-                let Some(last) = last else { continue };
-                let entry = describe(admin, account, conversation, last);
-                if !page.send(entry.cursor.clone(), entry).await? {
-                    return Ok(());
+        for batch in found.chunks(RECORDS_PER_READ) {
+            let mut rooms = read_rooms(admin, account, batch).await?;
+            for chunk in batch.chunks(CONCURRENT_READS) {
+                let reads = try_join_all(chunk.iter().map(|one| inbox.last_message(one)));
+                for (conversation, last) in chunk.iter().zip(reads.await.map_err(failed)?) {
+                    let Some(last) = last else { continue };
+                    let room = rooms.remove(&conversation.archive);
+                    let entry = describe(admin, account, conversation, last, room);
+                    if !page.send(entry.cursor.clone(), entry).await? {
+                        return Ok(());
+                    }
                 }
             }
         }
         if found.len() < wanted.limit {
             return Ok(());
         }
-        wanted.after = found.last().map(Conversation::recency);
+        wanted.after = found.last().map(|one| one.last);
     }
 }
 
@@ -232,7 +250,7 @@ pub(super) async fn mark_as_read(
         .map_err(failed)?
         .ok_or_else(missing)?;
     let up_to = arguments.up_to.as_deref();
-    let Some(message) = inbox.find_message(&found, up_to).await? else {
+    let Some(message) = inbox.find_message(&found, up_to).await.map_err(failed)? else {
         let id = up_to.ok_or_else(missing)?;
         let why = format!("the conversation with {with} has no message with the ID {id}");
         return Err(Refusal::new(Code::NotFound, why));
@@ -259,11 +277,30 @@ async fn find_owner(admin: &Admin, user: &str) -> Result<(Account, Arc<AccountIn
     Ok((stored, cached))
 }
 
+/// Reads the records of the rooms among these conversations.
+async fn read_rooms(
+    admin: &Admin,
+    account: &AccountInfo,
+    conversations: &[Conversation],
+) -> Result<BTreeMap<AccountNumber, RoomRecord>, Refusal> {
+    let mut rooms: Vec<_> = conversations.iter().map(|one| one.archive).collect();
+    rooms.retain(|archive| *archive != account.number);
+    let mut records = BTreeMap::new();
+    if !rooms.is_empty() {
+        let store = admin.node.router.store();
+        for (room, record) in store.item_of_each(&rooms, ROOM, "").await? {
+            records.insert(room, decode(&record)?);
+        }
+    }
+    Ok(records)
+}
+
 fn describe(
     admin: &Admin,
     account: &AccountInfo,
     conversation: &Conversation,
     last: LastMessage,
+    room: Option<RoomRecord>,
 ) -> ConversationEntry {
     let router = &admin.node.router;
     let kind = if conversation.archive == account.number {
@@ -278,6 +315,10 @@ fn describe(
     ConversationEntry {
         with: conversation.peer.to_string(),
         kind: kind.to_owned(),
+        name: room.as_ref().map(|room| title(room).to_owned()),
+        options: (room.into_iter().flat_map(|room| room.fields))
+            .map(|(key, value)| RoomOption { key, value })
+            .collect(),
         unread: conversation.unread,
         last_message: ConversationMessage {
             id: last.original_id.unwrap_or_default(),
@@ -291,18 +332,18 @@ fn describe(
         },
         box_name: conversation.box_name.clone(),
         muted_until: (muted_until > router.now()).then(|| format_utc(muted_until)),
-        cursor: format_cursor(conversation.recency()),
+        cursor: format!("{}-{}", conversation.time, conversation.last.0),
     }
 }
 
-fn parse_cursor(text: &str) -> Result<Recency, Refusal> {
+/// A cursor is the time and the ID of a last message. Only earlier releases order by the time.
+fn parse_cursor(text: &str) -> Result<MessageId, Refusal> {
     let parts = text.split_once('-');
-    let cursor =
-        parts.and_then(|(time, id)| Some((time.parse().ok()?, MessageId(id.parse().ok()?))));
+    let cursor = parts
+        .filter(|(time, _)| time.parse::<u64>().is_ok())
+        .and_then(|(_, id)| id.parse().ok());
     let why = "after must be the cursor of a conversation, or next of the previous page";
-    cursor.ok_or_else(|| Refusal::new(Code::BadRequest, why))
-}
-
-fn format_cursor((time, id): Recency) -> String {
-    format!("{time}-{}", id.0)
+    cursor
+        .map(MessageId)
+        .ok_or_else(|| Refusal::new(Code::BadRequest, why))
 }

@@ -42,13 +42,14 @@ pub enum InboxCommand {
 }
 
 pub(super) const RULES: &[Rule] = &[
-    Rule::manage("inbox/listConversations", ReadPrivate, &[Account("user")]),
-    Rule::manage("inbox/countUnread", Read, &[Account("user")]),
+    Rule::manage("inbox/listConversations", ReadPrivate, &[Account("user")]).for_own_account(),
+    Rule::manage("inbox/countUnread", Read, &[Account("user")]).for_own_account(),
     Rule::manage(
         "inbox/markAsRead",
         Change,
         &[Account("user"), Recorded("with")],
-    ),
+    )
+    .for_own_account(),
     Rule::manage("inbox/flushUserBin", Change, &[Account("user")]).for_own_account(),
     Rule::manage("inbox/flushDomainBin", Change, &[Scope("domain")]),
     Rule::manage("inbox/flushGlobalBin", Change, &[Recorded("hostType")]),

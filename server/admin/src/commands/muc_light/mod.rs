@@ -6,7 +6,7 @@
 mod blocking;
 mod list;
 mod members;
-mod room;
+pub(super) mod room;
 
 use meerkat_base::random::random_id;
 use meerkat_config::HostedService;

@@ -90,9 +90,9 @@ struct ConfigFields {
 #[derive(Clone, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
-struct RoomOption {
-    key: String,
-    value: String,
+pub(crate) struct RoomOption {
+    pub key: String,
+    pub value: String,
 }
 
 /// A MUC Light room's configuration and members.

@@ -9,6 +9,7 @@ use std::fmt;
 use clap::ValueEnum;
 use meerkat_services::accounts::AccountError;
 use meerkat_services::accounts::external::IfUnverifiable;
+use meerkat_services::conversation::reference::KEEP_UNREAD;
 use meerkat_storage::idempotency::NewKey;
 use meerkat_telemetry::limit::LimitKind;
 use serde::{Deserialize, Serialize};
@@ -98,6 +99,10 @@ pub struct SendMessage {
     #[arg(long)]
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub subject: Option<String>,
+    /// Leave the sender's unread messages unread, as for an automatic reply
+    #[arg(long = "keepUnread")]
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub keep_unread: bool,
     #[command(flatten)]
     #[serde(flatten)]
     pub options: SendOptions,
@@ -237,6 +242,8 @@ async fn send_message(admin: &Admin, arguments: SendMessage) -> Result<SendResul
     let message = message(type_, arguments.subject, Some(arguments.body))
         .with_from(args::address(&arguments.from)?)
         .with_to(args::address(&arguments.to)?);
+    let hint = (arguments.keep_unread).then(|| Element::new("keep-unread", KEEP_UNREAD));
+    let message = hint.iter().fold(message, Stanza::with_child);
     check_size(&serialize(&message), admin)?;
     send(admin, message, arguments.options).await
 }

@@ -6,8 +6,9 @@ use meerkat_storage::inbox::ConversationSettings;
 use meerkat_storage::{AccountNumber, MessageId};
 use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
+use xxhash_rust::xxh3::xxh3_64;
 
-use super::{ARCHIVE, BIN, Conversation, DELETED, INBOX, Recency};
+use super::{ARCHIVE, BIN, Conversation, DELETED, INBOX};
 use crate::inbox::read_position::ReadPosition;
 use crate::inbox::replay::{Event, EventKind, Replay};
 use crate::muc::record::ReadableRoom;
@@ -29,6 +30,9 @@ pub struct Activity {
     /// The newest correction that no [`Replay`] has resolved yet.
     #[serde(skip)]
     pub pending: MessageId,
+    /// A hash of the `id` of the last message, if it was received. Most markers name that.
+    #[serde(skip)]
+    pub last_id: Option<u64>,
 }
 
 impl Activity {
@@ -48,12 +52,15 @@ impl Activity {
                 self.last = event.id;
                 self.time = event.time;
                 self.correction = None;
-                if event.is_own {
+                let id = event.entry.sender_ids.first().filter(|_| !event.is_own);
+                self.last_id = id.map(|id| xxh3_64(id.as_bytes()));
+                if !event.is_own {
+                    let is_message = matches!(event.kind, EventKind::Message);
+                    self.received += 1;
+                    self.unread += u64::from(is_message && !event.is_caused_by_account);
+                } else if !event.entry.keeps_unread {
                     self.unread = 0;
                     self.seen = event.time;
-                } else {
-                    self.received += 1;
-                    self.unread += u64::from(matches!(event.kind, EventKind::Message));
                 }
                 false
             }
@@ -63,9 +70,12 @@ impl Activity {
             }
             EventKind::Notice => false,
             EventKind::Reference(Reference::Retraction(_)) => true,
-            EventKind::Reference(Reference::Displayed(_) | Reference::Reaction(_)) => {
+            EventKind::Reference(Reference::Displayed(id) | Reference::Reaction(id)) => {
                 if event.is_own {
                     self.seen = event.time;
+                    if self.last_id == Some(xxh3_64(id.as_bytes())) {
+                        self.unread = 0;
+                    }
                 }
                 event.is_own && self.unread > 0
             }
@@ -86,10 +96,6 @@ impl Activity {
     /// archive.
     pub fn newest(&self) -> MessageId {
         self.correction.unwrap_or(self.last).max(self.pending)
-    }
-
-    pub fn recency(&self) -> Recency {
-        (self.time, self.last)
     }
 
     pub fn into_conversation(

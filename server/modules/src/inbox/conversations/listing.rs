@@ -1,34 +1,33 @@
-//! Selects conversations. The summaries give their order, so memberships, settings and read
-//! positions are read only for the conversations that a page may show.
+//! Selects conversations. They are ordered by the ID of their last message, for which the summaries
+//! and the ends of the archives give an upper bound. Memberships, settings, read positions and
+//! messages are therefore read only for the conversations that a page may show.
 
 use std::cmp::Reverse;
 
-use futures_util::future::try_join;
-use meerkat_base::time::Millis;
+use futures_util::future::{try_join, try_join_all};
 use meerkat_storage::archive::PageEnd;
-use meerkat_storage::{AccountNumber, MessageId, StoreError};
+use meerkat_storage::{AccountNumber, MessageId};
 use xmpp_core::BareJid;
 
 use super::activity::Activity;
 use super::preferences::Preferences;
+use super::recent_chats::RecentChats;
 use super::room_summary::RoomSummary;
 use super::summary::Summary;
-use super::{Conversation, Conversations};
-use crate::muc::record::readable_rooms;
+use super::tail::Tail;
+use super::{Conversation, Conversations, ReadError};
+use crate::muc::record::{ReadableRoom, readable_rooms};
 
-/// The place of a conversation in a list: the time and the ID of its last message.
-pub type Recency = (Millis, MessageId);
-
-/// A room whose place may have changed is read first.
-const UNKNOWN: Recency = (Millis::MAX, MessageId(u64::MAX));
 /// The factor by which a batch grows while filters keep the page from filling.
-const BATCH_GROWTH: usize = 4;
+const BATCH_GROWTH: usize = 2;
+/// The number of archives that are read concurrently.
+const CONCURRENT_READS: usize = 4;
 
 /// A part of the list of conversations, which starts with the newest.
 #[derive(Clone, Copy)]
 pub struct ConversationPage {
-    /// The last conversation of the previous page.
-    pub after: Option<Recency>,
+    /// The last message of the last conversation of the previous page.
+    pub after: Option<MessageId>,
     /// The maximum number of conversations.
     pub limit: usize,
     /// Whether conversations without unread messages are omitted.
@@ -43,13 +42,19 @@ impl ConversationPage {
         unread_only: false,
     };
 
-    fn starts_before(&self, recency: Recency) -> bool {
-        self.after.is_none_or(|after| recency < after)
+    fn starts_before(&self, last: MessageId) -> bool {
+        self.after.is_none_or(|after| last < after)
     }
 
     fn may_show(&self, conversation: &Conversation) -> bool {
-        self.starts_before(conversation.recency()) && (conversation.unread > 0 || !self.unread_only)
+        self.starts_before(conversation.last) && (conversation.unread > 0 || !self.unread_only)
     }
+}
+
+/// The source of a list's one-to-one conversations.
+pub enum Chats {
+    Summarized(Summary),
+    Recent(RecentChats),
 }
 
 enum Candidate {
@@ -61,48 +66,37 @@ impl Conversations<'_> {
     /// Returns a page of the conversations that `is_listed` accepts.
     pub(super) async fn select(
         &self,
-        mut chats: Summary,
+        mut chats: Chats,
         page: ConversationPage,
         is_listed: &(dyn Fn(&Conversation) -> bool + Sync),
-    ) -> Result<Vec<Conversation>, StoreError> {
+    ) -> Result<Vec<Conversation>, ReadError> {
         let mut rooms = self.room_summary().await?;
-        let candidates = candidates(&chats, &rooms, page);
-        let unknown = candidates.partition_point(|(recency, _)| *recency == UNKNOWN);
-        let mut batch_size = page.limit.saturating_add(unknown).max(1);
-        let (mut found, mut remaining) = (Vec::new(), &candidates[..]);
-        while let Some((next, _)) = remaining.first() {
-            if found.partition_point(|one: &Conversation| one.recency() > *next) >= page.limit {
-                break;
-            }
-            let (batch, rest) = remaining.split_at(batch_size.min(remaining.len()));
-            let read = self.read_batch(batch, &mut chats, &mut rooms).await?;
-            found.extend(
-                read.into_iter()
-                    .filter(|one| page.may_show(one) && is_listed(one)),
-            );
-            found.sort_unstable_by_key(|one| Reverse(one.recency()));
-            (remaining, batch_size) = (rest, batch_size.saturating_mul(BATCH_GROWTH));
+        let found = self.fill(&mut chats, &mut rooms, page, is_listed).await;
+        // The next attempt continues from the summaries.
+        if !matches!(found, Err(ReadError::Store(_))) {
+            let store_chats = async {
+                match &chats {
+                    Chats::Summarized(summary) => self.store_summary(summary).await,
+                    Chats::Recent(_) => Ok(()),
+                }
+            };
+            try_join(store_chats, self.store_room_summary(&rooms)).await?;
         }
-        try_join(self.store_summary(&chats), self.store_room_summary(&rooms)).await?;
-        found.truncate(page.limit);
-        Ok(found)
+        found
     }
 
     pub(super) async fn find_chat(
         &self,
-        mut chats: Summary,
         peer: &BareJid,
-    ) -> Result<Option<Conversation>, StoreError> {
+    ) -> Result<Option<Conversation>, ReadError> {
+        let mut chats = self.summary().await?;
         let preferences = self.preferences(&[peer]).await?;
         let found = self.read_chat(&mut chats, peer, &preferences).await?;
         self.store_summary(&chats).await?;
         Ok(found)
     }
 
-    pub(super) async fn find_room(
-        &self,
-        jid: &BareJid,
-    ) -> Result<Option<Conversation>, StoreError> {
+    pub(super) async fn find_room(&self, jid: &BareJid) -> Result<Option<Conversation>, ReadError> {
         let Some(archive) = self.router.store().account(jid).await? else {
             return Ok(None);
         };
@@ -112,20 +106,61 @@ impl Conversations<'_> {
         };
         let preferences = self.preferences(&[jid]).await?;
         let (settings, position) = preferences.of(jid, self.lookup(jid, room.number)).await?;
-        let activity = self.replay_room(room, position, None).await?.activity;
+        let tail = Tail::of_room(room, None);
+        let activity = self.replay_state(tail, position).await?.0.activity;
         Ok(activity.into_conversation(jid.clone(), room.number, Some(room), position, settings))
+    }
+
+    async fn fill(
+        &self,
+        chats: &mut Chats,
+        rooms: &mut RoomSummary,
+        page: ConversationPage,
+        is_listed: &(dyn Fn(&Conversation) -> bool + Sync),
+    ) -> Result<Vec<Conversation>, ReadError> {
+        let floor = match chats {
+            Chats::Summarized(_) => MessageId(0),
+            Chats::Recent(recent) => recent.floor,
+        };
+        let mut candidates = candidates(chats, rooms, page);
+        candidates.retain(|(bound, _)| *bound >= floor);
+        // These may turn out to belong to an earlier page.
+        let mut extra = candidates.partition_point(|(bound, _)| !page.starts_before(*bound));
+        let (mut found, mut remaining) = (Vec::new(), &candidates[..]);
+        let mut factor: usize = 1;
+        while let Some((next, _)) = remaining.first() {
+            let certain = found.partition_point(|one: &Conversation| one.last > *next);
+            if certain >= page.limit {
+                break;
+            }
+            let missing = page.limit - certain;
+            let size = missing.saturating_mul(factor).saturating_add(extra);
+            let (batch, rest) = remaining.split_at(size.min(remaining.len()));
+            let read = self.read_batch(batch, chats, rooms).await?;
+            found.extend(
+                read.into_iter()
+                    .filter(|one| one.last >= floor && page.may_show(one) && is_listed(one)),
+            );
+            found.sort_unstable_by_key(|one| Reverse(one.last));
+            (remaining, factor, extra) = (rest, factor.saturating_mul(BATCH_GROWTH), 0);
+        }
+        if found.len() < page.limit && floor > MessageId(0) {
+            return Err(ReadError::Unfinished);
+        }
+        found.truncate(page.limit);
+        Ok(found)
     }
 
     async fn read_batch(
         &self,
-        batch: &[(Recency, Candidate)],
-        chats: &mut Summary,
+        batch: &[(MessageId, Candidate)],
+        chats: &mut Chats,
         rooms: &mut RoomSummary,
-    ) -> Result<Vec<Conversation>, StoreError> {
+    ) -> Result<Vec<Conversation>, ReadError> {
         let (mut peers, mut numbers) = (Vec::new(), Vec::new());
-        for (_, candidate) in batch {
+        for (bound, candidate) in batch {
             match candidate {
-                Candidate::Chat(peer) => peers.push(peer),
+                Candidate::Chat(peer) => peers.push((peer, *bound)),
                 Candidate::Room(number) => numbers.push(*number),
             }
         }
@@ -137,19 +172,42 @@ impl Conversations<'_> {
         )
         .await?;
         rooms.forget_unreadable(&numbers, &readable);
-        let mut jids = peers.clone();
+        let mut jids: Vec<_> = peers.iter().map(|(peer, _)| *peer).collect();
         jids.extend(readable.iter().map(|room| &room.jid));
         let preferences = self.preferences(&jids).await?;
         let mut found = Vec::new();
-        for peer in peers {
-            found.extend(self.read_chat(chats, peer, &preferences).await?);
+        match chats {
+            Chats::Summarized(summary) => {
+                for (peer, _) in peers {
+                    found.extend(self.read_chat(summary, peer, &preferences).await?);
+                }
+            }
+            Chats::Recent(_) => {
+                for chunk in peers.chunks(CONCURRENT_READS) {
+                    let mut reads = Vec::new();
+                    for (peer, newest) in chunk {
+                        reads.push(self.read_recent_chat(peer, *newest, &preferences));
+                    }
+                    found.extend(try_join_all(reads).await?.into_iter().flatten());
+                }
+            }
         }
-        for room in &readable {
-            let (jid, number) = (room.jid.clone(), room.number);
-            let (settings, position) = preferences.of(&jid, self.lookup(&jid, number)).await?;
-            let oldest = oldest.get(&number).copied();
-            let activity = self.summarize_room(rooms, room, oldest, position).await?;
-            found.extend(activity.into_conversation(jid, number, Some(room), position, settings));
+        for chunk in readable.chunks(CONCURRENT_READS) {
+            let (mut reads, mut inputs) = (Vec::new(), Vec::new());
+            for room in chunk {
+                let ReadableRoom { jid, number, .. } = room;
+                let (settings, position) = preferences.of(jid, self.lookup(jid, *number)).await?;
+                let oldest = oldest.get(number).copied();
+                reads.push(self.summarize_room(rooms, room, oldest, position));
+                inputs.push((room, settings, position));
+            }
+            let updates = try_join_all(reads).await?;
+            for ((room, settings, position), update) in inputs.into_iter().zip(updates) {
+                let (jid, number) = (room.jid.clone(), room.number);
+                let activity = rooms.apply(number, update);
+                let room = Some(room);
+                found.extend(activity.into_conversation(jid, number, room, position, settings));
+            }
         }
         Ok(found)
     }
@@ -159,13 +217,20 @@ impl Conversations<'_> {
         chats: &mut Summary,
         peer: &BareJid,
         preferences: &Preferences,
-    ) -> Result<Option<Conversation>, StoreError> {
+    ) -> Result<Option<Conversation>, ReadError> {
         let Some(activity) = chats.peers.get_mut(peer) else {
             return Ok(None);
         };
         let own = self.account.number;
         let archive = self.lookup(&self.account.jid, own);
         let (settings, position) = preferences.of(peer, archive).await?;
+        // A position that cannot change the count is not worth a read.
+        let is_read = activity.unread + position.marked_unread() == 0;
+        let position = if is_read && position.displayed != activity.last {
+            position.without_displayed()
+        } else {
+            self.check_position(peer, position, activity).await?
+        };
         let unread = self
             .unread_in_chat(peer, activity, position, chats.through, &mut chats.unsaved)
             .await?;
@@ -177,18 +242,30 @@ impl Conversations<'_> {
     }
 }
 
-/// Returns the conversations that may follow the start of the page, newest first.
+/// Returns the conversations that may follow the start of the page, each with the highest ID that its
+/// last message can have, highest first.
 fn candidates(
-    chats: &Summary,
+    chats: &Chats,
     rooms: &RoomSummary,
     page: ConversationPage,
-) -> Vec<(Recency, Candidate)> {
-    let chats = chats.peers.iter();
-    let chats = chats.map(|(peer, activity)| (activity.recency(), Candidate::Chat(peer.clone())));
-    let rooms = rooms.recencies();
-    let rooms = rooms.map(|(room, recency)| (recency.unwrap_or(UNKNOWN), Candidate::Room(room)));
-    let mut all: Vec<_> = chats.chain(rooms).collect();
-    all.retain(|(recency, _)| *recency == UNKNOWN || page.starts_before(*recency));
-    all.sort_unstable_by_key(|(recency, _)| Reverse(*recency));
+) -> Vec<(MessageId, Candidate)> {
+    let chat = |peer: &BareJid, last: MessageId| (last, Candidate::Chat(peer.clone()));
+    let mut all: Vec<_> = match chats {
+        Chats::Summarized(summary) => {
+            let peers = summary.peers.iter();
+            peers.map(|(peer, it)| chat(peer, it.last)).collect()
+        }
+        Chats::Recent(recent) => {
+            let peers = recent.peers.iter();
+            peers.map(|(peer, newest)| chat(peer, *newest)).collect()
+        }
+    };
+    all.retain(|(last, _)| page.starts_before(*last));
+    for (room, newest, last) in rooms.ends() {
+        if last.is_none_or(|last| page.starts_before(last)) {
+            all.push((last.unwrap_or(newest), Candidate::Room(room)));
+        }
+    }
+    all.sort_unstable_by_key(|(bound, _)| Reverse(*bound));
     all
 }

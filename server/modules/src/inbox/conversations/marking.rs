@@ -2,16 +2,20 @@
 
 use meerkat_base::future::Fut;
 use meerkat_router::stanza_error;
-use meerkat_services::conversation::reference::sender_ids;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::inbox::{CONVERSATION_SETTINGS, ConversationSettings, ReadMark};
 use meerkat_storage::records::Collection;
-use meerkat_storage::{MessageId, RemoteJidHash, StoreError, StoredMessage};
-use xmpp_core::{Element, Stanza, StanzaError, ns};
+use meerkat_storage::{MessageId, RemoteJidHash, StoredMessage};
+use xmpp_core::{Element, StanzaError, ns};
 
-use super::tail::CHAT_PAGES;
-use super::{Conversation, Conversations};
+use super::rows::Row;
+use super::tail::{CHAT_REFERENCES, PAGE};
+use super::tail_reader::TailReader;
+use super::{Conversation, Conversations, OPERATOR_ROUNDS, ReadError, within};
 use crate::inbox::mongooseim;
+
+/// The number of stanzas in the first read of a search, which most often ends there.
+const FIRST_PAGE: usize = 20;
 
 impl Conversations<'_> {
     /// Finds a message of a conversation by its stanza ID, or among the latest 1,000 by its `id`.
@@ -20,43 +24,59 @@ impl Conversations<'_> {
         &'a self,
         conversation: &'a Conversation,
         id: Option<&'a str>,
-    ) -> Fut<'a, Result<Option<StoredMessage>, StoreError>> {
-        Box::pin(async move {
-            let (store, archive) = (self.router.store(), conversation.archive);
-            let is_chat = archive == self.account.number;
-            let mut filter = ArchiveFilter {
-                with: is_chat.then(|| RemoteJidHash::of(&conversation.peer)),
-                ..ArchiveFilter::default()
-            };
-            let lookup = self.lookup(self.archive_jid(conversation), archive);
-            filter.ids = match id {
-                Some(id) => lookup.find(id).await?.map(|found| vec![found]),
-                // A correction outlives its original.
-                None => Some(vec![conversation.last, conversation.shown]),
-            };
-            if filter.ids.is_some() {
-                return Ok(store
-                    .archived(archive, &filter, PageEnd::Oldest, 1)
-                    .await?
-                    .pop());
-            }
-            let is_named = |saved: &StoredMessage| {
-                Stanza::read(&saved.stanza)
-                    .is_ok_and(|stanza| sender_ids(&stanza).iter().any(|own| Some(&**own) == id))
-            };
-            for limit in CHAT_PAGES {
-                let page = store
-                    .archived(archive, &filter, PageEnd::Newest, limit)
-                    .await?;
-                let is_last = page.len() < limit;
-                filter.before = page.first().map(|oldest| oldest.id);
-                let found = page.into_iter().rfind(is_named);
-                if found.is_some() || is_last {
-                    return Ok(found);
+    ) -> Fut<'a, Result<Option<StoredMessage>, StanzaError>> {
+        Box::pin(within(OPERATOR_ROUNDS, move |_| {
+            Box::pin(self.read_message(conversation, id))
+        }))
+    }
+
+    async fn read_message(
+        &self,
+        conversation: &Conversation,
+        id: Option<&str>,
+    ) -> Result<Option<StoredMessage>, ReadError> {
+        let (store, archive) = (self.router.store(), conversation.archive);
+        let lookup = self.lookup(self.archive_jid(conversation), archive);
+        let ids = match id {
+            Some(id) => match lookup.find(id).await? {
+                Some(found) => vec![found],
+                None => Vec::from_iter(self.find_by_sender_id(conversation, id).await?),
+            },
+            // A correction outlives its original.
+            None => vec![conversation.last, conversation.shown],
+        };
+        if ids.is_empty() {
+            return Ok(None);
+        }
+        let is_chat = archive == self.account.number;
+        let filter = ArchiveFilter {
+            with: is_chat.then(|| RemoteJidHash::of(&conversation.peer)),
+            ids: Some(ids),
+            ..ArchiveFilter::default()
+        };
+        let mut found = store.archived(archive, &filter, PageEnd::Oldest, 1).await?;
+        Ok(found.pop())
+    }
+
+    async fn find_by_sender_id(
+        &self,
+        conversation: &Conversation,
+        id: &str,
+    ) -> Result<Option<MessageId>, ReadError> {
+        let mut reader = TailReader::new(self, &conversation.peer, conversation.archive, None);
+        let (mut limit, mut found) = (FIRST_PAGE, None);
+        while found.is_none() && reader.has_more() && reader.messages < CHAT_REFERENCES {
+            let rows = reader.next(limit).await?;
+            found = rows.iter().rev().find_map(|row| match row {
+                Row::Shown(event) | Row::FromBlocked(event) => {
+                    event.entry.has_id(id).then_some(event.id)
                 }
-            }
-            Ok(None)
-        })
+                Row::Irrelevant | Row::Denied => None,
+            });
+            limit = PAGE;
+        }
+        reader.finish().await?;
+        Ok(found)
     }
 
     /// Marks the messages up to `last` as read, and notifies clients of MongooseIM's protocol. Returns

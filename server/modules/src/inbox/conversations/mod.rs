@@ -2,7 +2,8 @@
 //!
 //! The account's own archive is summarized (`summary`), and a room's archive is read from its end
 //! (`tail`) when it has changed (`room_summary`). The user's settings are stored in one item per
-//! conversation (`preferences`). `listing` combines them.
+//! conversation (`preferences`). `listing` combines them. Until a large archive is summarized, a page
+//! is read from its end too (`recent_chats`).
 
 mod activity;
 mod last_message;
@@ -10,10 +11,13 @@ mod light_notifications;
 mod listing;
 mod marking;
 mod preferences;
+mod recent_chats;
 mod room_state;
 mod room_summary;
+mod rows;
 mod summary;
 mod tail;
+mod tail_reader;
 
 use std::sync::Arc;
 
@@ -30,20 +34,29 @@ use xmpp_core::{BareJid, StanzaError};
 
 use super::read_position::ReadPosition;
 pub use last_message::LastMessage;
-pub use listing::{ConversationPage, Recency};
-use summary::Summary;
+use listing::Chats;
+pub use listing::ConversationPage;
 
 pub const INBOX: &str = "inbox";
 pub const ARCHIVE: &str = "archive";
 pub const BIN: &str = "bin";
 /// The box of a conversation that was deleted from the bin.
 pub const DELETED: &str = "";
-/// The key of the settings for conversations that have none of their own. Only an import sets it.
-pub const OTHER_PEERS: &str = "";
 
 pub const COLLECTION_BYTES: u64 = 16 << 20;
-/// The number of times that an operator's request continues an incomplete summary.
-const SUMMARY_ROUNDS: usize = 10;
+/// The number of times that an operator's request continues an unfinished read.
+const OPERATOR_ROUNDS: usize = 10;
+/// The largest page that is read without the summary of the chats.
+const MAX_RECENT_PAGE: usize = 250;
+
+#[derive(Debug, thiserror::Error)]
+enum ReadError {
+    #[error(transparent)]
+    Store(#[from] StoreError),
+    /// The request has read as much as it may, and has stored its progress.
+    #[error("the inbox is still being built from a large archive; try again")]
+    Unfinished,
+}
 
 /// A chat or a room in an account's inbox.
 pub struct Conversation {
@@ -81,11 +94,6 @@ pub struct Conversations<'a> {
 }
 
 impl Conversation {
-    /// Returns the place in a list.
-    pub fn recency(&self) -> Recency {
-        (self.time, self.last)
-    }
-
     pub(super) fn move_to(&mut self, box_name: &str) {
         self.box_name = box_name.to_owned();
         self.settings.moved_to = Some((box_name.to_owned(), self.last));
@@ -115,16 +123,16 @@ impl Conversations<'_> {
         page: ConversationPage,
     ) -> Fut<'_, Result<Vec<Conversation>, StanzaError>> {
         Box::pin(async move {
-            let chats = self.complete_summary(SUMMARY_ROUNDS).await?;
             let is_active = |one: &Conversation| one.box_name != BIN && !self.is_blocked(one);
-            let selected = self.select(chats, page, &is_active).await;
-            selected.map_err(|error| stanza_error(&error))
+            let is_small = page.limit <= MAX_RECENT_PAGE;
+            let read = |round: usize| self.read_page(page, is_small && round == 0, &is_active);
+            within(OPERATOR_ROUNDS, read).await
         })
     }
 
     /// Returns the conversation with `peer`, for an operator.
     pub async fn find(&self, peer: &BareJid) -> Result<Option<Conversation>, StanzaError> {
-        self.find_within(SUMMARY_ROUNDS, peer).await
+        self.find_within(OPERATOR_ROUNDS, peer).await
     }
 
     /// Returns the conversation with `peer`, for the account's own request.
@@ -136,10 +144,27 @@ impl Conversations<'_> {
         &'a self,
         is_listed: &'a (dyn Fn(&Conversation) -> bool + Sync),
     ) -> Fut<'a, Result<Vec<Conversation>, StanzaError>> {
+        Box::pin(within(1, move |_| {
+            self.read_page(ConversationPage::ALL, false, is_listed)
+        }))
+    }
+
+    fn read_page<'a>(
+        &'a self,
+        page: ConversationPage,
+        is_summary_optional: bool,
+        is_listed: &'a (dyn Fn(&Conversation) -> bool + Sync),
+    ) -> Fut<'a, Result<Vec<Conversation>, ReadError>> {
         Box::pin(async move {
-            let chats = self.complete_summary(1).await?;
-            let all = self.select(chats, ConversationPage::ALL, is_listed).await;
-            all.map_err(|error| stanza_error(&error))
+            let chats = if is_summary_optional {
+                match self.optional_summary().await {
+                    Err(ReadError::Unfinished) => Chats::Recent(self.recent_chats(page).await?),
+                    summary => Chats::Summarized(summary?),
+                }
+            } else {
+                Chats::Summarized(self.summary().await?)
+            };
+            self.select(chats, page, is_listed).await
         })
     }
 
@@ -152,25 +177,13 @@ impl Conversations<'_> {
         rounds: usize,
         peer: &'a BareJid,
     ) -> Fut<'a, Result<Option<Conversation>, StanzaError>> {
-        Box::pin(async move {
-            let found = if self.router.has_rooms_at(peer.domain()) {
-                self.find_room(peer).await
+        Box::pin(within(rounds, move |_| {
+            if self.router.has_rooms_at(peer.domain()) {
+                Box::pin(self.find_room(peer))
             } else {
-                let chats = self.complete_summary(rounds).await?;
-                self.find_chat(chats, peer).await
-            };
-            found.map_err(|error| stanza_error(&error))
-        })
-    }
-
-    async fn complete_summary(&self, rounds: usize) -> Result<Summary, StanzaError> {
-        for _ in 0..rounds {
-            if let Some(summary) = self.summary().await.map_err(|error| stanza_error(&error))? {
-                return Ok(summary);
+                Box::pin(self.find_chat(peer))
             }
-        }
-        Err(retry_later_error()
-            .with_text("the inbox is still being built from a large archive; try again"))
+        }))
     }
 
     /// Returns the JID of the archive that contains a conversation.
@@ -224,4 +237,19 @@ impl Conversations<'_> {
             .await
             .map(drop)
     }
+}
+
+/// Repeats a read while it is unfinished. `read` gets the number of the round.
+async fn within<'a, T>(
+    rounds: usize,
+    read: impl Fn(usize) -> Fut<'a, Result<T, ReadError>>,
+) -> Result<T, StanzaError> {
+    for round in 0..rounds {
+        match read(round).await {
+            Ok(result) => return Ok(result),
+            Err(ReadError::Store(error)) => return Err(stanza_error(&error)),
+            Err(ReadError::Unfinished) => {}
+        }
+    }
+    Err(retry_later_error().with_text(ReadError::Unfinished.to_string()))
 }

@@ -5,11 +5,11 @@ use std::collections::HashMap;
 use futures_util::future::try_join;
 use meerkat_services::archive::former_ids::IdLookup;
 use meerkat_storage::StoreError;
-use meerkat_storage::inbox::{CONVERSATION_SETTINGS, ConversationSettings};
+use meerkat_storage::inbox::{CONVERSATION_SETTINGS, ConversationSettings, OTHER_PEERS};
 use meerkat_storage::records::decode;
 use xmpp_core::BareJid;
 
-use super::{Conversations, OTHER_PEERS};
+use super::Conversations;
 use crate::inbox::read_position::{DisplayedMarks, ReadPosition};
 
 /// For more conversations than this, one scan is faster than their lookups.

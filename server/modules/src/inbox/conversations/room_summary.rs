@@ -12,9 +12,9 @@ use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::activity::Activity;
-use super::room_state::RoomState;
 use super::summary::{SUMMARY, UnsavedWork};
-use super::{Conversations, Recency};
+use super::tail::{Tail, TailState};
+use super::{Conversations, ReadError};
 use crate::inbox::read_position::ReadPosition;
 use crate::muc::record::{ROOMS_PER_ACCOUNT, ReadableRoom};
 
@@ -39,15 +39,18 @@ struct Entry {
     through: MessageId,
     /// A digest of the other data that the state depends on.
     inputs: u64,
-    state: RoomState,
+    state: TailState,
 }
 
+/// A room's current entry, and the work that it took.
+pub struct RoomUpdate(Entry, UnsavedWork);
+
 /// An [`Entry`] without field names, because each request parses all entries.
-type StoredEntry = (MessageId, u64, usize, bool, StoredActivity);
+type StoredEntry = (MessageId, u64, bool, StoredActivity);
 type StoredActivity = (MessageId, Millis, u64, Option<MessageId>);
 
 impl From<StoredEntry> for Entry {
-    fn from((through, inputs, scanned, is_last_provisional, activity): StoredEntry) -> Entry {
+    fn from((through, inputs, is_last_provisional, activity): StoredEntry) -> Entry {
         let (last, time, unread, correction) = activity;
         let activity = Activity {
             last,
@@ -56,9 +59,8 @@ impl From<StoredEntry> for Entry {
             correction,
             ..Activity::default()
         };
-        let state = RoomState {
+        let state = TailState {
             activity,
-            scanned,
             is_last_provisional,
         };
         Entry {
@@ -81,7 +83,6 @@ impl From<Entry> for StoredEntry {
         (
             entry.through,
             entry.inputs,
-            state.scanned,
             state.is_last_provisional,
             activity,
         )
@@ -89,14 +90,21 @@ impl From<Entry> for StoredEntry {
 }
 
 impl RoomSummary {
-    /// Returns each room that has messages, and its recency unless that may have changed.
-    pub fn recencies(&self) -> impl Iterator<Item = (AccountNumber, Option<Recency>)> {
+    /// Returns each room that has messages, with its newest stanza, and its last message unless that
+    /// may have changed.
+    pub fn ends(&self) -> impl Iterator<Item = (AccountNumber, MessageId, Option<MessageId>)> {
         self.newest.iter().map(|(room, newest)| {
             let is_current =
                 |entry: &&Entry| entry.through == *newest && !entry.state.is_last_provisional;
             let current = self.rooms.get(room).filter(is_current);
-            (*room, current.map(|entry| entry.state.activity.recency()))
+            (*room, *newest, current.map(|it| it.state.activity.last))
         })
+    }
+
+    pub fn apply(&mut self, room: AccountNumber, RoomUpdate(entry, work): RoomUpdate) -> Activity {
+        self.rooms.insert(room, entry);
+        self.unsaved.add(work);
+        entry.state.activity
     }
 
     /// Deletes the entries of those `checked` rooms that are not `readable`.
@@ -137,14 +145,14 @@ impl Conversations<'_> {
         })
     }
 
-    /// Returns the state of a room whose archive starts at `oldest`, and updates its entry.
+    /// Returns the state of a room whose archive starts at `oldest`.
     pub(super) async fn summarize_room(
         &self,
-        summary: &mut RoomSummary,
+        summary: &RoomSummary,
         room: &ReadableRoom,
         oldest: Option<MessageId>,
         position: ReadPosition,
-    ) -> Result<Activity, StoreError> {
+    ) -> Result<RoomUpdate, ReadError> {
         let through = summary
             .newest
             .get(&room.number)
@@ -152,10 +160,11 @@ impl Conversations<'_> {
             .unwrap_or_default();
         let inputs = digest(&(oldest, room.since, room.applies_blocks, position));
         let known = summary.rooms.get(&room.number).copied();
+        let mut work = UnsavedWork::default();
         let continued = match known.filter(|entry| entry.inputs == inputs) {
-            Some(entry) if entry.through == through => return Ok(entry.state.activity),
+            Some(entry) if entry.through == through => return Ok(RoomUpdate(entry, work)),
             Some(entry) => {
-                summary.unsaved.add_query();
+                work.add_query();
                 self.continue_room(room, position, entry.state, entry.through, through)
                     .await?
             }
@@ -164,19 +173,17 @@ impl Conversations<'_> {
         let state = match continued {
             Some(state) => state,
             None => {
-                summary.unsaved.add_replay();
-                self.replay_room(room, position, Some(through)).await?
+                work.add_replay();
+                let tail = Tail::of_room(room, Some(through));
+                self.replay_state(tail, position).await?.0
             }
         };
-        summary.rooms.insert(
-            room.number,
-            Entry {
-                through,
-                inputs,
-                state,
-            },
-        );
-        Ok(state.activity)
+        let entry = Entry {
+            through,
+            inputs,
+            state,
+        };
+        Ok(RoomUpdate(entry, work))
     }
 
     pub(super) async fn store_room_summary(&self, summary: &RoomSummary) -> Result<(), StoreError> {
@@ -184,7 +191,7 @@ impl Conversations<'_> {
         if summary.unsaved.justifies_writing(summary.rooms.len())
             && capabilities.check(Capability::RoomSummaries).await?
         {
-            self.write(SUMMARY, KEY, summary).await?;
+            self.write_summary(KEY, summary, &summary.unsaved).await?;
         }
         Ok(())
     }

@@ -9,8 +9,9 @@ use meerkat_storage::{MessageId, StoreError};
 use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
 
-use super::Conversations;
 use super::activity::Activity;
+use super::tail::Tail;
+use super::{Conversations, ReadError};
 
 pub const SUMMARY: &str = "inbox";
 /// Maximum number of one-to-one conversations in a summary. The oldest are evicted.
@@ -18,6 +19,9 @@ const CONVERSATIONS: usize = 5_000;
 /// Messages per archive page, and the maximum number of pages per request.
 const CHUNK: usize = 200;
 const CHUNKS: usize = 500;
+/// The same for a request that can do without the summary: its first, and each later one.
+const FIRST_OPTIONAL_CHUNKS: usize = 2;
+const OPTIONAL_CHUNKS: usize = 25;
 
 #[derive(Default, Serialize, Deserialize)]
 pub struct Summary {
@@ -38,6 +42,10 @@ impl UnsavedWork {
     const QUERY: usize = 100;
     const REPLAY: usize = 250;
 
+    pub fn add(&mut self, other: UnsavedWork) {
+        self.0 = self.0.saturating_add(other.0);
+    }
+
     fn add_messages(&mut self, count: usize) {
         self.0 = self.0.saturating_add(count * Self::MESSAGE);
     }
@@ -55,6 +63,10 @@ impl UnsavedWork {
         self.0 = usize::MAX;
     }
 
+    fn has_deletion(&self) -> bool {
+        self.0 == usize::MAX
+    }
+
     pub fn justifies_writing(&self, conversations: usize) -> bool {
         self.0 > conversations
     }
@@ -62,8 +74,22 @@ impl UnsavedWork {
 
 impl Conversations<'_> {
     /// Returns the updated summary, for the caller to store. If there are more new messages than one
-    /// request may read, it stores its progress and returns `None`.
-    pub(super) async fn summary(&self) -> Result<Option<Summary>, StoreError> {
+    /// request may read, it stores its progress and fails with `Unfinished`.
+    pub(super) async fn summary(&self) -> Result<Summary, ReadError> {
+        self.update_summary(CHUNKS, CHUNKS).await
+    }
+
+    /// Like [`Conversations::summary`], but reads little.
+    pub(super) async fn optional_summary(&self) -> Result<Summary, ReadError> {
+        self.update_summary(FIRST_OPTIONAL_CHUNKS, OPTIONAL_CHUNKS)
+            .await
+    }
+
+    async fn update_summary(
+        &self,
+        first_chunks: usize,
+        chunks: usize,
+    ) -> Result<Summary, ReadError> {
         let store = self.router.store();
         let own = self.account.number;
         let mut summary: Summary = store
@@ -74,7 +100,8 @@ impl Conversations<'_> {
         let before = summary.through;
         let mut is_intact = false;
         let mut with_references = BTreeSet::new();
-        for _ in 0..CHUNKS {
+        let is_new = before == MessageId(0);
+        for _ in 0..if is_new { first_chunks } else { chunks } {
             let page = store
                 .archived(
                     own,
@@ -128,7 +155,7 @@ impl Conversations<'_> {
                 MessageId(0)
             };
             let (replay, is_complete) = self
-                .replay(self.chat_tail(&peer, summary.through, read_to))
+                .replay(Tail::of_chat(&peer, Some(summary.through)), read_to)
                 .await?;
             summary.unsaved.add_replay();
             activity.correction = replay.correction;
@@ -145,14 +172,27 @@ impl Conversations<'_> {
         }
         if !is_intact {
             self.store_summary(&summary).await?;
+            return Err(ReadError::Unfinished);
         }
-        Ok(is_intact.then_some(summary))
+        Ok(summary)
     }
 
     pub(super) async fn store_summary(&self, summary: &Summary) -> Result<(), StoreError> {
         if summary.unsaved.justifies_writing(summary.peers.len()) {
-            self.write(SUMMARY, "", summary).await?;
+            self.write_summary("", summary, &summary.unsaved).await?;
         }
         Ok(())
+    }
+
+    pub(super) async fn write_summary(
+        &self,
+        key: &str,
+        summary: &(impl Serialize + Sync),
+        work: &UnsavedWork,
+    ) -> Result<(), StoreError> {
+        if work.has_deletion() {
+            self.delete_tail_indexes().await?;
+        }
+        self.write(SUMMARY, key, summary).await
     }
 }

@@ -1,210 +1,191 @@
 //! Reads a conversation backwards from its end, to find its last message and count the unread ones.
 
-use std::collections::BTreeMap;
+use std::iter::repeat;
 
-use meerkat_services::conversation::reference::Reference;
+use meerkat_base::time::Millis;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
-use meerkat_storage::{AccountNumber, MessageId, RemoteJidHash, StoreError, StoredMessage};
-use xmpp_core::{BareJid, Jid, Stanza, ns};
+use meerkat_storage::{MessageId, RemoteJidHash, StoreError};
+use xmpp_core::BareJid;
 
-use super::Conversations;
 use super::activity::Activity;
-use super::light_notifications::is_notice;
+use super::rows::Row;
 use super::summary::UnsavedWork;
+use super::tail_reader::TailReader;
+use super::{Conversations, ReadError};
 use crate::inbox::read_position::ReadPosition;
-use crate::inbox::replay::{Event, EventKind, Replay};
-use crate::muc::log::Message;
+use crate::inbox::replay::{EventKind, Replay};
 use crate::muc::record::ReadableRoom;
 
-/// Page sizes for reading a room's archive. Most of its stanzas can be other members' markers.
-pub const ROOM_PAGES: [usize; 7] = [4, 96, 100, 200, 200, 200, 200];
 /// The count at which a room's archive is not read further.
 pub const MAX_ROOM_UNREAD: u64 = 100;
-/// The number of a room's stanzas among which the original of a correction is searched.
+/// The numbers of messages among which a reference is resolved.
 const ROOM_REFERENCES: usize = 100;
-/// Page sizes for a one-to-one chat, when a marker or an edit must be matched with its message.
-pub const CHAT_PAGES: [usize; 7] = [4, 16, 180, 200, 200, 200, 200];
+pub const CHAT_REFERENCES: usize = 1_000;
+/// The number of stanzas in each read after the first few.
+pub const PAGE: usize = 200;
 
 /// The end of a conversation in an archive.
+#[derive(Clone, Copy)]
 pub struct Tail<'a> {
-    owner: &'a BareJid,
-    archive: AccountNumber,
-    filter: ArchiveFilter,
-    pages: &'a [usize],
-    /// Messages up to this one are known to be read.
-    read_to: MessageId,
-    /// Whether blocks of real JIDs apply, in a room.
-    applies_blocks: bool,
+    pub peer: &'a BareJid,
+    /// `None` for a chat.
+    pub room: Option<&'a ReadableRoom>,
+    /// The last stanza to read, if not the newest.
+    pub through: Option<MessageId>,
 }
 
 impl Tail<'_> {
-    /// Selects a room's archive up to `through`, or to its end.
-    pub fn of_room(
-        room: &ReadableRoom,
-        through: Option<MessageId>,
-        read_to: MessageId,
-    ) -> Tail<'_> {
+    pub fn of_room(room: &ReadableRoom, through: Option<MessageId>) -> Tail<'_> {
         Tail {
-            owner: &room.jid,
-            archive: room.number,
-            applies_blocks: room.applies_blocks,
-            filter: ArchiveFilter {
-                before: through.map(|through| MessageId(through.0 + 1)),
-                ..ArchiveFilter::default()
-            },
-            pages: &ROOM_PAGES,
-            read_to,
+            peer: &room.jid,
+            room: Some(room),
+            through,
+        }
+    }
+
+    pub fn of_chat(peer: &BareJid, through: Option<MessageId>) -> Tail<'_> {
+        Tail {
+            peer,
+            room: None,
+            through,
         }
     }
 }
 
+/// The state of a conversation, as a replay has found it.
+#[derive(Clone, Copy)]
+pub struct TailState {
+    pub activity: Activity,
+    /// Whether expiry or a room's anonymity can make another message the last one.
+    pub is_last_provisional: bool,
+}
+
 impl Conversations<'_> {
-    /// Converts an entry of the account's own archive into the peer's JID and an event.
-    pub(super) fn chat_event(&self, saved: &StoredMessage) -> Option<(BareJid, Event)> {
-        // Skip private MUC messages: an occupant JID does not identify a conversation.
-        let stanza = Stanza::read(&saved.stanza)
-            .ok()
-            .filter(|stanza| !stanza.payload.has_ns(ns::MUC_USER))?;
-        let or_own = |jid: &Option<Jid>| {
-            jid.as_ref()
-                .map_or_else(|| self.account.jid.clone(), Jid::bare)
+    /// Computes the state of a conversation from its archive alone. The flag is false if the count
+    /// has stopped at a limit.
+    pub(super) async fn replay_state(
+        &self,
+        tail: Tail<'_>,
+        position: ReadPosition,
+    ) -> Result<(TailState, bool), ReadError> {
+        let since = tail.room.map_or(MessageId(0), |room| room.since);
+        // The replay may cancel an "unread" mark, so it must not stop at one.
+        let read_to = since.max(position.as_of(Millis::MAX).counted_to());
+        let (replay, is_complete) = self.replay(tail, read_to).await?;
+        let position = position.as_of(replay.seen);
+        let unread = replay.unread_after(since.max(position.counted_to()));
+        let max = tail.room.map_or(u64::MAX, |_| MAX_ROOM_UNREAD);
+        let (last, time) = replay.last.unwrap_or_default();
+        let activity = Activity {
+            last,
+            time,
+            unread: position.marked_unread() + unread.min(max),
+            correction: replay.correction,
+            ..Activity::default()
         };
-        let author = or_own(&stanza.from);
-        let is_own = author == self.account.jid;
-        let peer = if is_own {
-            or_own(&stanza.to)
-        } else {
-            author.clone()
+        let state = TailState {
+            activity,
+            is_last_provisional: replay.is_last_provisional,
         };
-        Some((
-            peer,
-            Event::of(saved.id, saved.time, &stanza, author, is_own)?,
-        ))
+        Ok((state, is_complete))
     }
 
-    pub(super) fn room_event(
+    /// Reads backwards until the last message and all unread ones are known. Those up to `read_to`
+    /// are known to be read. The flag is false if a limit is reached first.
+    pub(super) async fn replay(
         &self,
-        saved: &StoredMessage,
-        room: AccountNumber,
-        applies_blocks: bool,
-    ) -> Option<Event> {
-        let Message { stanza, sender, .. } = Message::read(saved, room, self.router)?;
-        // The author of a notification is the room, not the user who caused it.
-        let author = stanza
-            .from
-            .as_ref()
-            .filter(|from| from.is_bare())
-            .unwrap_or(&sender)
-            .bare();
-        let is_own = author == self.account.jid;
-        let is_from_occupant = stanza.from.as_ref().is_some_and(Jid::is_full);
-        if self.account.denies_stanza(None, &stanza)
-            || (applies_blocks && is_from_occupant && self.account.hides_author(None, &sender))
-        {
-            return None;
-        }
-        let mut event = Event::of(saved.id, saved.time, &stanza, author, is_own)?;
-        if is_notice(&stanza, &self.account.jid) {
-            event.kind = EventKind::Notice;
-        }
-        Some(event)
-    }
-
-    pub(super) fn chat_tail(
-        &self,
-        peer: &BareJid,
-        through: MessageId,
+        tail: Tail<'_>,
         read_to: MessageId,
-    ) -> Tail<'_> {
-        let before = Some(MessageId(through.0 + 1));
-        let filter = ArchiveFilter {
-            with: Some(RemoteJidHash::of(peer)),
-            before,
-            ..ArchiveFilter::default()
-        };
-        Tail {
-            owner: &self.account.jid,
-            archive: self.account.number,
-            filter,
-            pages: &CHAT_PAGES,
-            read_to,
-            applies_blocks: false,
-        }
-    }
-
-    /// Reads backwards until the last message and all unread ones are known. The flag is false if
-    /// the pages end first.
-    pub(super) async fn replay(&self, tail: Tail<'_>) -> Result<(Replay, bool), StoreError> {
-        let Tail {
-            owner,
-            archive,
-            mut filter,
-            pages,
-            read_to,
-            applies_blocks,
-        } = tail;
+    ) -> Result<(Replay, bool), ReadError> {
+        let archive = tail.room.map_or(self.account.number, |room| room.number);
+        let applies_blocks = tail.room.is_some_and(|room| room.applies_blocks);
+        let has_position = read_to > tail.room.map_or(MessageId(0), |room| room.since);
+        let first_pages = if has_position { [4, 96] } else { [20, 80] };
         let ids = self.router.stanza_ids();
-        let mut former_ids = BTreeMap::new();
-        let mut events = Vec::new();
-        let mut replay = Replay::default();
+        let mut reader = TailReader::new(self, tail.peer, archive, tail.through);
+        let (mut events, mut replay) = (Vec::new(), Replay::default());
         let mut is_complete = false;
-        let (mut scanned, mut is_last_provisional) = (0, false);
-        for &limit in pages {
-            let page = self
-                .router
-                .store()
-                .archived(archive, &filter, PageEnd::Newest, limit)
-                .await?;
-            let event = |saved| {
-                if archive == self.account.number {
-                    self.chat_event(saved).map(|(_, event)| event)
-                } else {
-                    self.room_event(saved, archive, applies_blocks)
+        // A correction becomes a message when its original expires, and a block of a real JID
+        // applies only while the room shows that JID.
+        let mut newest_provisional = None;
+        for limit in first_pages.into_iter().chain(repeat(PAGE)) {
+            let mut earlier = Vec::new();
+            for row in reader.next(limit).await? {
+                let (event, is_from_blocked) = match row {
+                    Row::Shown(event) => (event, false),
+                    Row::FromBlocked(event) => (event, true),
+                    Row::Irrelevant | Row::Denied => continue,
+                };
+                if is_from_blocked || event.entry.corrects().is_some() {
+                    newest_provisional = newest_provisional.max(Some(event.id));
                 }
+                if !(is_from_blocked && applies_blocks) {
+                    earlier.push(event);
+                }
+            }
+            if !earlier.is_empty() || reader.is_at_start {
+                events.splice(..0, earlier);
+                replay = Replay::of(&events, reader.is_at_start, |id| {
+                    ids.decode(archive, id)
+                        .or_else(|| reader.former_ids.get(id).copied())
+                });
+            }
+            is_complete = reader.is_at_start
+                || (replay.last.is_some() && reader.has_reached(read_to.max(replay.read_to)));
+            let is_at_limit = match tail.room {
+                Some(_) => {
+                    reader.messages >= ROOM_REFERENCES
+                        && (is_complete || replay.unread_after(read_to) >= MAX_ROOM_UNREAD)
+                }
+                None => reader.messages >= CHAT_REFERENCES,
             };
-            events.splice(..0, page.iter().filter_map(event));
-            for saved in &page {
-                former_ids.extend(ids.former_id(owner, saved).map(|former| (former, saved.id)));
-            }
-            let is_intact = page.len() < limit;
-            replay = Replay::of(&events, is_intact, |id| {
-                ids.decode(archive, id)
-                    .or_else(|| former_ids.get(id).copied())
-            });
-            filter.before = page.first().map(|oldest| oldest.id);
-            let is_past_unread = filter.before <= Some(read_to.max(replay.read_to));
-            is_complete = is_intact || (replay.last.is_some() && is_past_unread);
-            scanned += page.len();
-            if archive != self.account.number {
-                let last = replay.last.unwrap_or_default().0;
-                let mut newest = page.iter().filter(|saved| saved.id >= last);
-                is_last_provisional |= newest.any(|saved| self.may_change_last(saved, archive));
-            }
-            let is_at_room_limit = archive != self.account.number
-                && scanned >= ROOM_REFERENCES
-                && (is_complete || replay.unread_after(read_to) >= MAX_ROOM_UNREAD);
-            if is_at_room_limit || (is_complete && !replay.has_unresolved_after(read_to)) {
+            let is_resolved = is_complete && !replay.has_unresolved_after(read_to);
+            if is_at_limit || is_resolved || !reader.has_more() {
                 break;
             }
         }
+        reader.finish().await?;
+        replay.is_last_provisional = newest_provisional >= Some(replay.last.unwrap_or_default().0);
         if replay.last.is_none() {
             let notice = events
                 .iter()
                 .rfind(|event| matches!(event.kind, EventKind::Notice));
             replay.last = notice.map(|notice| (notice.id, notice.time));
-            is_last_provisional |= notice.is_some();
+            replay.is_last_provisional |= notice.is_some();
         }
-        (replay.scanned, replay.is_last_provisional) = (scanned, is_last_provisional);
         Ok((replay, is_complete))
     }
 
-    /// A correction becomes a message when its original expires, and a block of a real JID applies
-    /// only while the room shows that JID.
-    fn may_change_last(&self, saved: &StoredMessage, room: AccountNumber) -> bool {
-        match self.room_event(saved, room, true) {
-            Some(event) => matches!(event.kind, EventKind::Reference(Reference::Correction(_))),
-            None => self.room_event(saved, room, false).is_some(),
+    /// Drops a published position that names no stanza of this chat (XEP-0490 section 5.1). All
+    /// chats share an archive, so the ID alone does not show that.
+    pub(super) async fn check_position(
+        &self,
+        peer: &BareJid,
+        position: ReadPosition,
+        known: &Activity,
+    ) -> Result<ReadPosition, StoreError> {
+        let counted = known.counted.map(|(at, _)| at);
+        let checked = [
+            Some(MessageId(0)),
+            Some(known.last),
+            known.correction,
+            counted,
+        ];
+        if checked.contains(&Some(position.displayed)) {
+            return Ok(position);
         }
+        let filter = ArchiveFilter {
+            with: Some(RemoteJidHash::of(peer)),
+            ids: Some(vec![position.displayed]),
+            ..ArchiveFilter::default()
+        };
+        let store = self.router.store();
+        let found = store.archived(self.account.number, &filter, PageEnd::Oldest, 1);
+        Ok(if found.await?.is_empty() {
+            position.without_displayed()
+        } else {
+            position
+        })
     }
 
     /// Returns the unread count of a chat. The summary considers only the archive, so this applies
@@ -216,7 +197,7 @@ impl Conversations<'_> {
         position: ReadPosition,
         through: MessageId,
         unsaved: &mut UnsavedWork,
-    ) -> Result<u64, StoreError> {
+    ) -> Result<u64, ReadError> {
         let position = position.as_of(activity.seen);
         let counted_to = position.counted_to();
         let unread = if activity.last <= counted_to {
@@ -229,10 +210,8 @@ impl Conversations<'_> {
             let since_mark = activity
                 .received
                 .saturating_sub(position.mark.map_or(0, |mark| mark.received));
-            let unread = match self
-                .replay(self.chat_tail(peer, through, counted_to))
-                .await?
-            {
+            let tail = Tail::of_chat(peer, Some(through));
+            let unread = match self.replay(tail, counted_to).await? {
                 (replay, true) => replay.unread_after(counted_to),
                 (_, false) => activity.unread.min(since_mark),
             };

@@ -6,7 +6,9 @@ use std::time::Duration;
 
 use meerkat_base::time::Millis;
 use meerkat_router::{Router, StanzaIds};
-use meerkat_services::conversation::reference::{CORRECTION, Reference, is_tombstone, sender_ids};
+use meerkat_services::conversation::reference::{
+    CORRECTION, KEEP_UNREAD, Reference, is_tombstone, sender_ids,
+};
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{AccountNumber, MessageId, RemoteJidHash, StoreError, StoredMessage};
 use tokio::sync::Semaphore;
@@ -343,6 +345,7 @@ pub fn tombstone_payload(stanza: &Stanza, is_imported: bool) -> Payload {
         ("origin-id", ns::STANZA_ID),
         ("replace", CORRECTION),
         ("occupant-id", ns::OCCUPANT_ID),
+        ("keep-unread", KEEP_UNREAD),
     ];
     let kept = identifying.into_iter().filter_map(|(name, namespace)| {
         let element = stanza.payload.get(name, namespace)?;

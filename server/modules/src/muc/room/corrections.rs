@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 
 use ahash::HashSet;
-use meerkat_services::conversation::reference::CORRECTION;
+use meerkat_services::conversation::reference::{CORRECTION, KEEP_UNREAD};
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{MessageId, RemoteJidHash};
 use xmpp_core::{BareJid, Element, StanzaError, ns};
@@ -206,7 +206,11 @@ impl Version {
             origin.clone(),
             id_in("stanza-id", ns::STANZA_ID),
         ];
+        let keeps_unread = payload.has("keep-unread", KEEP_UNREAD);
         payload.retain(|child| child.ns == ns::OCCUPANT_ID);
+        if keeps_unread {
+            payload.push(&Element::new("keep-unread", KEEP_UNREAD));
+        }
         for (name, namespace, id) in [
             ("origin-id", ns::STANZA_ID, &origin),
             ("replace", CORRECTION, &replaces),

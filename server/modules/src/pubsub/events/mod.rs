@@ -251,6 +251,9 @@ impl Pubsub {
         // On the origin, the commit or the recovery has done this if it was necessary.
         if !is_origin || occasion != Occasion::Commit {
             self.cache.invalidate_last_items(&event.service);
+            if event.name == ns::DISPLAYED {
+                self.cache.positions.forget(&event.service);
+            }
         }
         // The same lock covers ordering the event and filling the mailboxes (delivery: item-order).
         let mut order = self.order.lock(&event.service);

@@ -75,6 +75,14 @@ impl Request {
                 quota,
             }))
             .await;
+        if nodes[0].at.name == ns::DISPLAYED {
+            let positions = &self.pubsub.cache.positions;
+            if written.is_ok() && !changes[0].publish.is_empty() {
+                positions.record_publisher(&self.service, self.own_session);
+            } else {
+                positions.forget(&self.service);
+            }
+        }
         self.may_be_stale = matches!(written, Err(StoreError::Conflict(_)));
         self.is_unsettled &= was_unsettled || matches!(written, Err(StoreError::InDoubt(_)));
         // Only a commit with an unknown outcome may have succeeded despite the error.

@@ -40,11 +40,13 @@ impl Request {
         let setting =
             legacy.map(|(collection, key)| (owner.number, SettingItem { collection, key }));
         let max_bytes = self.answer_bytes().min(CONTENTS_BYTES);
+        self.begin_position_fetch(name);
         let store = self.router.store().pubsub();
         let contents = store
             .node_contents(&self.service, name, max_bytes, setting)
             .await;
         let contents = contents.map_err(store_error)?;
+        self.finish_position_fetch(name, &contents);
         let is_converted = legacy
             .zip(contents.setting.as_deref())
             .is_none_or(|(location, value)| self.is_converted(location, value));

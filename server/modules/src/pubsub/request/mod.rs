@@ -9,10 +9,12 @@ mod disco;
 mod items;
 mod owner;
 mod publish;
+mod read_position;
 mod subscriptions;
 
 use std::sync::Arc;
 
+use cluster::SessionId;
 use meerkat_base::future::Fut;
 use meerkat_base::time::Millis;
 use meerkat_config::Pubsub as Limits;
@@ -51,6 +53,8 @@ pub struct Request {
     pub(super) owner: Option<Arc<AccountInfo>>,
     pub(super) from: Jid,
     pub(super) session: Option<Arc<Session>>,
+    /// The sending session, if it is one of `owner`.
+    pub(crate) own_session: Option<SessionId>,
     pub(super) time: Millis,
     pub(super) effects: Vec<Effect>,
     /// Set if the write of a read position waits to share a commit.
@@ -92,6 +96,7 @@ impl Request {
             service,
             owner,
             session: None,
+            own_session: None,
             time: router.now(),
             effects: Vec::new(),
             deferral: None,
@@ -117,7 +122,9 @@ impl Request {
             (Target::Service(_), Some(to)) => Request::new(pubsub, to.bare(), None, router),
             _ => return Err(StanzaError::service_unavailable()),
         };
-        if !matches!(iq.target, Target::Own(_)) {
+        if matches!(iq.target, Target::Own(_)) {
+            request.own_session = iq.session.map(|session| session.id);
+        } else {
             request.from = iq.from.clone();
         }
         request.session = iq.session.cloned();

@@ -55,6 +55,16 @@ impl Request {
             self.check_all_own(&node, &replaced).await?;
         }
         let answer = Element::new("item", ns::PUBSUB).attr("id", &item.id);
+        let answer = Element::new("publish", ns::PUBSUB)
+            .attr("node", name)
+            .child(answer);
+        if name == ns::DISPLAYED {
+            let payload = publish.elements().flat_map(Element::elements).next();
+            let is_admitted = self.admit_position(&node, &item.id, payload).await;
+            if !is_admitted.map_err(store_error)? {
+                return Ok(Some(answer));
+            }
+        }
         let mut change = node.change(&self.limits);
         let transient = if change.max_items == 0 {
             Some(item)
@@ -74,11 +84,7 @@ impl Request {
                 },
             );
         }
-        Ok(Some(
-            Element::new("publish", ns::PUBSUB)
-                .attr("node", name)
-                .child(answer),
-        ))
+        Ok(Some(answer))
     }
 
     pub(in crate::pubsub) fn count_publish(&self) -> Result<(), StanzaError> {
