@@ -125,7 +125,8 @@ impl Events {
         }
     }
 
-    /// Returns the next rows, their removed messages, and the position up to which they cover the outbox.
+    /// Returns the next rows, their removed messages, and the position up to which they cover the
+    /// outbox.
     async fn settled_rows(
         &self,
         webhook: &Webhook,
