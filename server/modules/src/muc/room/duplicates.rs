@@ -13,6 +13,7 @@ use meerkat_storage::{RemoteJidHash, StoreError};
 use xmpp_core::{BareJid, Stanza, StanzaError};
 
 use super::{Room, Tenure};
+use crate::muc::affiliation::Affiliation;
 use crate::muc::log::{Message, RequestId};
 use crate::muc::store_unavailable;
 use crate::muc::wire::{Action, Request};
@@ -157,6 +158,25 @@ impl Room {
                     || fingerprint.is_some_and(|own| latest.fingerprints.contains(&own))
                     || (latest.removed.iter()).any(|removed| Some(*removed) == *identity)
             }))
+    }
+
+    /// Decides a request to create a room that exists. It succeeds if it is a retry, and the room's
+    /// previous owner node has evidently executed it: the room is as new, and has this owner.
+    pub(super) async fn repeat_creation(
+        &mut self,
+        owner: &BareJid,
+        request: &Request,
+    ) -> Result<(), StanzaError> {
+        let is_owner = *owner == self.jid || self.affiliation_of(owner) == Affiliation::Owner;
+        if request.is_retry && is_owner {
+            let Ok(room) = self.router.store().account(&self.jid).await else {
+                return Err(store_unavailable(()));
+            };
+            if room.is_some_and(|room| room.created + MARGIN >= request.time) {
+                return Ok(());
+            }
+        }
+        Err(StanzaError::conflict().with_text(format!("the room {} already exists", self.jid)))
     }
 
     async fn read_latest(

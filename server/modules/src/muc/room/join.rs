@@ -22,6 +22,7 @@ use crate::muc::occupant::{Occupant, OccupantSession, PresenceDetails};
 use crate::muc::outage::Outage;
 use crate::muc::record::RoomRecord;
 use crate::muc::wire::Joiner;
+use crate::muc::wire::Request;
 use crate::muc::{nick, occupant_id, store_unavailable};
 
 /// Time after which a new room that its owner has not configured is unlocked with the default
@@ -167,11 +168,13 @@ impl Room {
         }
     }
 
-    pub(super) async fn create_for_operator(&mut self, owner: &BareJid) -> Result<(), StanzaError> {
+    pub(super) async fn create_for_operator(
+        &mut self,
+        request: &Request,
+    ) -> Result<(), StanzaError> {
+        let owner = &request.from.jid.bare();
         if self.exists() {
-            return Err(
-                StanzaError::conflict().with_text(format!("the room {} already exists", self.jid))
-            );
+            return self.repeat_creation(owner, request).await;
         }
         let config = RoomConfig {
             persistent: true,

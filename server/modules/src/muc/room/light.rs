@@ -182,9 +182,7 @@ impl Room {
         request: &Request,
     ) -> Result<(), StanzaError> {
         if self.exists() {
-            return Err(
-                StanzaError::conflict().with_text(format!("the room {} already exists", self.jid))
-            );
+            return self.repeat_creation(&actor.jid.bare(), request).await;
         }
         let creator = actor.jid.bare();
         let config = self.config();

@@ -208,7 +208,7 @@ impl Room {
                 return Err(StanzaError::not_acceptable());
             }
             Action::Resume => return self.resume(from),
-            Action::Create => self.create_for_operator(&from.jid.bare()).await?,
+            Action::Create => self.create_for_operator(request).await?,
             Action::RemoveAccount => self.remove_account(from.jid.bare(), request).await?,
             Action::Drop if actor.occupant.is_some() => {
                 self.remove_session(&from.jid, None, PresenceDetails::with_code(333))
