@@ -89,6 +89,9 @@ pub trait Output: Send {
     /// Takes the value of `after` for the next page, if the list ended at its `limit`.
     fn set_next_page(&mut self, _after: String) {}
 
+    /// Takes the notice that the outcome is that of an earlier request with the same key.
+    fn mark_replayed(&mut self) {}
+
     /// Takes the notice that a list without an end has started, and will miss no further item. The
     /// front end must then pass on each item at once.
     fn opened(&mut self) {}

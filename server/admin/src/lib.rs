@@ -47,7 +47,7 @@ use idempotency::{Attempt, RunningKeys};
 pub use idempotency::{IdempotencyKey, fast_fingerprint};
 pub use invocation::Invocation;
 pub use login::HttpLogin;
-pub use refusal::{Code, Refusal, Subject};
+pub use refusal::{Code, Refusal, RefusalReason, Subject};
 pub use secret::{SecretField, without_secrets};
 use token_uses::TokenUses;
 use user_limits::UserLimits;

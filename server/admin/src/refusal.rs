@@ -17,6 +17,28 @@ pub struct Refusal {
     /// depend on it.
     #[serde(skip)]
     pub subject: Option<Subject>,
+    /// The cause, where the code covers several that a caller handles differently.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reason: Option<RefusalReason>,
+}
+
+/// A cause that has no [`Code`] of its own, because the codes of released errors cannot change.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum RefusalReason {
+    /// The recipient blocks the sender.
+    BlockedByRecipient,
+    /// The sender blocks the recipient.
+    BlockedBySender,
+    /// The caller's rights are limited to other domains.
+    OtherDomain,
+    /// A reach level separates the sender from the recipient.
+    OutOfReach,
+    /// The idempotency key belongs to another request.
+    KeyReused,
+    /// A reason that only a newer server knows.
+    #[serde(other)]
+    Unknown,
 }
 
 /// The kind of object that an error is about.
@@ -99,6 +121,7 @@ impl Refusal {
             code,
             message: message.into(),
             subject: None,
+            reason: None,
         }
     }
 
@@ -111,6 +134,14 @@ impl Refusal {
     pub fn about(self, subject: Subject) -> Refusal {
         Refusal {
             subject: Some(subject),
+            ..self
+        }
+    }
+
+    /// Sets the cause, if it is known.
+    pub fn because(self, reason: impl Into<Option<RefusalReason>>) -> Refusal {
+        Refusal {
+            reason: reason.into(),
             ..self
         }
     }
@@ -132,6 +163,7 @@ impl Refusal {
             code,
             message,
             subject,
+            reason: None,
         }
     }
 }
@@ -190,6 +222,7 @@ impl From<StanzaError> for Refusal {
             code,
             message,
             subject,
+            reason: None,
         }
     }
 }

@@ -6,7 +6,7 @@ use xmpp_core::{BareJid, Jid, StanzaError};
 use super::commands::shared::args;
 use super::invocation::Invocation;
 use super::rule::{Effect, Rule, Target, UserRule};
-use super::{Admin, Caller, Code, Interface, Refusal, Subject};
+use super::{Admin, Caller, Code, Interface, Refusal, RefusalReason, Subject};
 
 impl Admin {
     /// Fails with `Code::Forbidden` if the caller may not run the command.
@@ -139,7 +139,8 @@ impl Admin {
     fn check_domain(&self, allowed: Option<&[String]>, domain: &str) -> Result<(), Refusal> {
         match allowed {
             Some(domains) if !domains.iter().any(|own| self.belongs_to(domain, own)) => {
-                forbidden(format!("the caller has no rights for the domain {domain}"))
+                let why = format!("the caller has no rights for the domain {domain}");
+                Err(Refusal::new(Code::Forbidden, why).because(RefusalReason::OtherDomain))
             }
             _ => Ok(()),
         }

@@ -79,11 +79,16 @@ pub fn failure(out: &mut impl Write, path: &ResultPath, failure: &Failure) -> io
         // Part of a list has been printed, so an error object would not be valid JSON.
         Failure::Interrupted(_) | Failure::Output(_) => writeln!(out),
         _ => {
-            let error = json!({
+            let mut error = json!({
                 "message": failure.to_string(),
                 "path": [path.category, path.name],
                 "extensions": { "code": failure.error_code() },
             });
+            if let Failure::Refused(refusal) = failure
+                && let Some(reason) = refusal.reason
+            {
+                error["extensions"]["reason"] = json!(reason);
+            }
             writeln!(out, "{}", json!({ "errors": [error] }))
         }
     }

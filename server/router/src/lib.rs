@@ -85,7 +85,9 @@ use missed_errors::MissedErrors;
 use peers::{PeerInvalidation, PeerState, Peers};
 use reach::ReachState;
 pub use read_position::may_overtake_read_position;
-pub use rejection::{Rejection, RejectionSender, offline_queue_full_error, too_large_error};
+pub use rejection::{
+    Rejection, RejectionSender, StanzaIdSlot, offline_queue_full_error, too_large_error,
+};
 use server_iqs::ServerIqs;
 pub use server_iqs::{ExpectedAnswer, is_answer_for_server};
 pub use service::Undecided;
@@ -371,25 +373,32 @@ impl Router {
     /// (delivery: saved-first).
     pub async fn submit_as_operator(self: &Arc<Self>, stanza: Stanza) -> Result<(), StanzaError> {
         let outcome = self.submit_from_api(None, stanza, None).await;
-        outcome.map_err(StanzaError::from)
+        outcome.map(drop).map_err(StanzaError::from)
     }
 
     /// Like [`Router::submit_as_operator`], but returns the cause of a rejection. `user` is set if
     /// an account's own user sends the stanza, whose `from` must then be a JID of that account.
     /// Only a message may have a `key`, and for a service only a room's ordinary groupchat message.
+    ///
+    /// Returns the stanza ID that a message has in its room, or else in its sender's archive.
     pub async fn submit_from_api(
         self: &Arc<Self>,
         user: Option<&BareJid>,
         stanza: Stanza,
         key: Option<Box<NewKey>>,
-    ) -> Result<(), Rejection> {
+    ) -> Result<Option<String>, Rejection> {
+        let stanza_id = StanzaIdSlot::default();
         let from = stanza.from.as_ref().filter(|from| from.local().is_some());
         let account = user.cloned().or_else(|| from.map(Jid::bare));
         self.route_for_api(stanza, account.as_ref(), |routed| {
             routed.is_from_user_api = user.is_some();
             routed.key = key;
+            if let Sender::Operator(caller) = &mut routed.sender {
+                caller.1 = Some(stanza_id.clone());
+            }
         })
-        .await
+        .await?;
+        Ok(stanza_id.get().cloned())
     }
 
     /// Routes the retraction of a message that an operator has already replaced with a tombstone.
@@ -625,7 +634,7 @@ async fn until_handled<F: Future<Output = Handled>>(
     route: impl FnOnce(Sender) -> F,
 ) -> Result<(), Rejection> {
     let (refuses, mut refusal) = mpsc::channel(1);
-    route(Sender::Operator(RejectionSender(refuses))).await;
+    route(Sender::Operator(RejectionSender(refuses, None))).await;
     refusal.recv().await.map_or(Ok(()), Err)
 }
 

@@ -1,5 +1,7 @@
 //! The cause of a rejection, for API callers that need more than the stanza error's condition.
 
+use std::sync::{Arc, OnceLock};
+
 use tokio::sync::mpsc;
 use xmpp_core::{Element, StanzaError, ns};
 
@@ -24,7 +26,13 @@ pub enum Rejection {
 }
 
 /// Reports the rejection of an operator's stanza. Dropping it reports success.
-pub struct RejectionSender(pub(crate) mpsc::Sender<Rejection>);
+pub struct RejectionSender(
+    pub(crate) mpsc::Sender<Rejection>,
+    pub(crate) Option<StanzaIdSlot>,
+);
+
+/// Receives the stanza ID of a message for the API call that has sent it.
+pub type StanzaIdSlot = Arc<OnceLock<String>>;
 
 impl Drop for RejectionSender {
     /// A stanza that a panic drops may not be saved (delivery: unanswered-commit).

@@ -40,6 +40,11 @@ impl Undecided {
         self.0.session()
     }
 
+    /// Returns the place for the message's stanza ID, if an API call wants it.
+    pub fn stanza_id_slot(&self) -> Option<&crate::StanzaIdSlot> {
+        self.0.stanza_id_slot()
+    }
+
     /// Completes the stanza, so that `h` counts it. The sender gets `refusal`, if there is one.
     pub fn decide(self, refusal: Option<StanzaError>, router: &Arc<Router>) {
         refusal.inspect(|error| _ = router.refuse(&self.0, error));

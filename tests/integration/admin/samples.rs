@@ -10,7 +10,8 @@ const VALUES: [&str; 5] = [
     "key=value",
     "2026-01-31T12:00:00Z",
 ];
-const JSON_VALUES: [&str; 5] = [
+const JSON_VALUES: [&str; 6] = [
+    r#"[{"url":"https://example.com/a.png"}]"#,
     r#"["juliet@example.com"]"#,
     r#"[{"jid":"juliet@example.com"}]"#,
     r#"[{"key":"key","value":"value"}]"#,
@@ -33,14 +34,15 @@ pub fn commands(entry: &CatalogEntry) -> impl Iterator<Item = AdminCommand> {
 
 /// Returns a valid value, as on the command line.
 pub fn value(argument: &Argument) -> String {
-    let candidates = match &argument.type_ {
+    let candidates: &[&str] = match &argument.type_ {
         ArgumentType::Boolean => return "true".to_owned(),
         ArgumentType::Choice(choices) => return choices[0].clone(),
-        ArgumentType::Json => JSON_VALUES,
-        _ => VALUES,
+        ArgumentType::Json => &JSON_VALUES,
+        _ => &VALUES,
     };
     let valid = candidates
-        .into_iter()
+        .iter()
+        .copied()
         .find(|value| is_valid(argument, value));
     valid
         .unwrap_or_else(|| panic!("no sample value is valid for {}", argument.name))

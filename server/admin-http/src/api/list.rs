@@ -29,6 +29,7 @@ pub(super) struct ListWriter {
     buffer: String,
     has_items: bool,
     next: Option<String>,
+    is_replayed: bool,
 }
 
 impl ListWriter {
@@ -39,6 +40,7 @@ impl ListWriter {
             buffer: r#"{"items":["#.to_owned(),
             has_items: false,
             next: None,
+            is_replayed: false,
         }
     }
 
@@ -58,7 +60,7 @@ impl ListWriter {
             Err(refusal) => ApiError::from(refusal).into_response(),
         };
         if let Some(respond) = self.respond {
-            let _ = respond.send(response);
+            let _ = respond.send(marked(response, self.is_replayed));
         }
     }
 
@@ -66,7 +68,7 @@ impl ListWriter {
         let chunks = self.chunks.get_or_insert_with(|| {
             let (chunks, receiver) = mpsc::channel(1);
             if let Some(respond) = self.respond.take() {
-                let _ = respond.send(list_response(streamed(receiver)));
+                let _ = respond.send(marked(list_response(streamed(receiver)), self.is_replayed));
             }
             chunks
         });
@@ -93,6 +95,15 @@ impl Output for ListWriter {
     fn set_next_page(&mut self, after: String) {
         self.next = Some(after);
     }
+
+    fn mark_replayed(&mut self) {
+        self.is_replayed = true;
+    }
+}
+
+fn marked(response: Response, is_replayed: bool) -> Response {
+    let header = is_replayed.then_some([("idempotent-replayed", "true")]);
+    (header, response).into_response()
 }
 
 /// If the command fails midway, the body fails too. That aborts the connection, so that the client

@@ -97,7 +97,7 @@ async fn describe_caller(
     Ok(json_response(StatusCode::OK, &description))
 }
 
-/// A request that failed. Its response is `{"code": ..., "message": ...}`.
+/// A request that failed. Its response is `{"code": ..., "message": ...}`, and may have a `reason`.
 #[derive(Debug, thiserror::Error)]
 enum ApiError {
     #[error(transparent)]
@@ -124,10 +124,13 @@ impl IntoResponse for ApiError {
             ApiError::Refused(refusal) => (status_of(refusal), refusal.code.name()),
             ApiError::NotPost => (StatusCode::METHOD_NOT_ALLOWED, Code::BadRequest.name()),
         };
-        let mut response = json_response(
-            status,
-            &json!({ "code": code, "message": self.to_string() }),
-        );
+        let mut error = json!({ "code": code, "message": self.to_string() });
+        if let ApiError::Refused(refusal) = &self
+            && let Some(reason) = refusal.reason
+        {
+            error["reason"] = json!(reason);
+        }
+        let mut response = json_response(status, &error);
         let headers = response.headers_mut();
         match status {
             // A challenge for Basic would make browsers ask for a password, and then send it with

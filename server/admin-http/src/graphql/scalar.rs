@@ -39,6 +39,7 @@ pub fn coerce_input(scalar: &str, value: Value) -> Result<Value, ScalarError> {
         ("NonNegInt", _) => (value.is_u64(), "a non-negative integer"),
         ("Float", _) => (value.is_number(), "a number"),
         ("Boolean", _) => (value.is_boolean(), "true or false"),
+        ("JsonObject", _) => (value.is_object(), "an object"),
         ("ID", Value::Number(number)) => return Ok(number.to_string().into()),
         (_, Value::String(text)) => return Ok(normalize(scalar, text)?.map_or(value, Value::from)),
         _ => (false, "a string"),

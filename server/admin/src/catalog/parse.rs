@@ -31,7 +31,8 @@ impl CatalogEntry {
             return None;
         }
         let command = match self.rule.command {
-            "stanza/sendMessage" => {
+            // Only the parser knows which other arguments can replace the body.
+            "stanza/sendMessage" if arguments["body"].is_string() => {
                 Deserialize::deserialize(arguments).map(StanzaCommand::SendMessage)
             }
             "stanza/sendStanza" => {
@@ -57,6 +58,13 @@ impl CatalogEntry {
                 Value::Array(items) if items.is_empty() && argument.is_domain_list() => {
                     let name = &argument.name;
                     let why = format!("the argument {name} is empty; omit it for all domains");
+                    return Err(bad(why));
+                }
+                // The parser would report a missing argument.
+                Value::Array(items)
+                    if items.is_empty() && argument.is_list && argument.is_required =>
+                {
+                    let why = format!("the argument {} must not be empty", argument.name);
                     return Err(bad(why));
                 }
                 Value::Array(items) if argument.is_list => {

@@ -17,9 +17,10 @@ use tokio::time::{Instant, sleep};
 
 use super::pause_for_other_attempt;
 use super::record::{Claim, KeyRecord, Progress};
+use crate::commands::stored_message::Conversation;
 use crate::invocation::Invocation;
 use crate::rule::KeyUse;
-use crate::{Code, Refusal, Subject};
+use crate::{Code, Refusal, RefusalReason, Subject};
 
 /// How long a key is kept at least. A daily job deletes it.
 const RETENTION: Millis = DAY;
@@ -36,6 +37,8 @@ pub struct Attempt {
     claim: SetOnce<Claim>,
     /// The start of the attempt whose claim this one has taken over.
     interrupted_since: OnceLock<Millis>,
+    /// See `Admin::expect_message`.
+    pub(super) conversation: OnceLock<Conversation>,
 }
 
 /// The stored state of an idempotency key.
@@ -61,6 +64,7 @@ impl Attempt {
             is_repeatable: call.key_use() == KeyUse::Repeatable,
             claim: SetOnce::new(),
             interrupted_since: OnceLock::new(),
+            conversation: OnceLock::new(),
         }
     }
 
@@ -186,7 +190,7 @@ impl Attempt {
             if record.request != self.request {
                 let why =
                     "the idempotency key was already used for another command or other arguments";
-                return Err(Refusal::new(Code::BadRequest, why));
+                return Err(Refusal::new(Code::BadRequest, why).because(RefusalReason::KeyReused));
             }
             match record.progress {
                 Progress::Claimed(claim) if claim.until > self.router.now() => {

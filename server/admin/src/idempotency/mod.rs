@@ -27,11 +27,12 @@ use parking_lot::Mutex;
 use serde::Serialize;
 use serde_json::Value;
 use tokio::time::{Instant, sleep};
-use xmpp_core::{BareJid, Stanza};
+use xmpp_core::{BareJid, Jid, Stanza};
 
 pub(crate) use self::attempt::Attempt;
 pub use self::key::{IdempotencyKey, fast_fingerprint};
 use self::record::Progress;
+use crate::commands::stored_message::Conversation;
 use crate::invocation::Invocation;
 use crate::rule::KeyUse;
 use crate::{Admin, AdminCommand, Caller, Code, Completion, Output, Refusal, secret};
@@ -86,7 +87,7 @@ impl Admin {
             return outcome;
         }
         // Boxed, so that a send does not pay for the size of this future.
-        Box::pin(finish(outcome, output)).await
+        Box::pin(finish(self, outcome, output)).await
     }
 
     /// Returns the key to save with a stanza that has its `to`, and that gives the command this
@@ -107,6 +108,15 @@ impl Admin {
         }
         let key = secret::hide(|| attempt.new_key(Progress::Result(result)));
         Ok(Some(Box::new(key)))
+    }
+
+    /// Names the conversation of the message whose `stanzaId` the command returns. The key is saved
+    /// before that ID exists, so a retry finds it in the archive. Call this before any check that
+    /// a retry could fail.
+    pub(crate) fn expect_message(&self, from: &Jid, to: &Jid) {
+        if let Some(attempt) = &self.attempt {
+            let _ = attempt.conversation.set(Conversation::new(self, from, to));
+        }
     }
 
     /// Claims the command's key, if it has one, before an effect that cannot be saved with it.
@@ -151,6 +161,7 @@ impl Admin {
 
 /// Ends an attempt whose result was not saved with a message.
 async fn finish(
+    admin: &Admin,
     outcome: Result<Completion, Refusal>,
     mut recorded: RecordedOutput<'_>,
 ) -> Result<Completion, Refusal> {
@@ -168,11 +179,23 @@ async fn finish(
         }
         Err(refusal) if attempt.has_claim() => Err(attempt.fail(refusal).await),
         // A retry can fail for any reason, as when its recipient has since been deleted.
-        Err(refusal) => replay(attempt.find_result_after(refusal).await?, recorded.output).await,
+        Err(refusal) => {
+            let mut first = attempt.find_result_after(refusal).await?;
+            if let Some(conversation) = attempt.conversation.get()
+                && let Progress::Result(Value::Object(result)) = &mut first
+                && !result.contains_key("rejected")
+                && let Some(Value::String(id)) = result.get("id")
+                && let Some(stanza_id) = conversation.stanza_id_of(admin, id).await?
+            {
+                result.insert("stanzaId".to_owned(), stanza_id.into());
+            }
+            replay(first, recorded.output).await
+        }
     }
 }
 
 async fn replay(first: Progress, output: &mut dyn Output) -> Result<Completion, Refusal> {
+    output.mark_replayed();
     let why = match first {
         Progress::Result(result) => return Ok(Completion::Single(result)),
         Progress::Items(items) => {

@@ -6,6 +6,7 @@
 
 use std::collections::HashSet;
 
+use meerkat_services::conversation::Attachment;
 use xmpp_core::xml::element::Node;
 use xmpp_core::{ChildRef, Element, Payload, Stanza, ns};
 
@@ -112,7 +113,10 @@ fn is_alternative_body(child: &ChildRef) -> bool {
 }
 
 fn attachment_url(child: &ChildRef) -> Option<String> {
-    let attachment = child.is("x", OOB).then(|| child.element())?;
+    if !child.is("x", OOB) {
+        return Attachment::in_child(child).map(|file| file.url);
+    }
+    let attachment = child.element();
     let urls = attachment.elements().filter(|url| url.name() == "url");
     let urls: Vec<String> = urls.map(|url| url.content().trim().to_owned()).collect();
     Some(urls.join(" "))

@@ -9,11 +9,12 @@ use meerkat_router::hooks::{
     IqResult, MaybeReady, OnAccountRemoval, OnRooms, OnSent, RoutedStanza, Sender, Verdict,
 };
 use meerkat_router::session::{Delivery, Session};
-use meerkat_router::{Handled, Router, Undecided};
+use meerkat_router::{Handled, Router, StanzaIdSlot, Undecided};
 use meerkat_services::archive::{self, ArchiveSource, RoomView};
 use meerkat_storage::StoreFut;
 use meerkat_storage::idempotency::NewKey;
 use meerkat_telemetry::limit::LimitKind;
+use tokio::sync::oneshot;
 use xmpp_core::{BareJid, Element, Jid, Kind, Stanza, StanzaError, Type, ns};
 
 use super::authorship::account_number;
@@ -429,6 +430,7 @@ impl Rooms {
     }
 
     /// Like [`Rooms::command`], for a message. An ordinary groupchat message may have a `key`.
+    /// Returns the message's stanza ID, if it has one.
     pub async fn post(
         &self,
         room: &BareJid,
@@ -436,11 +438,20 @@ impl Rooms {
         message: Stanza,
         key: Option<Box<NewKey>>,
         router: &Arc<Router>,
-    ) -> Result<(), StanzaError> {
+    ) -> Result<Option<String>, StanzaError> {
         let action = Action::Command(message.with_to(room.jid()));
         let mut request = Request::new(occupant_session_for_jid(from, router), action, router);
         request.key = key;
-        self.submit_and_wait(room, request, router).await.map(drop)
+        let ((waiter, outcome), stanza_id) = (oneshot::channel(), StanzaIdSlot::default());
+        self.submit(
+            room,
+            request,
+            Waiter::Post(waiter, stanza_id.clone()),
+            router,
+        );
+        let stopped = |_| temporary_error("the server is shutting down");
+        outcome.await.map_err(stopped)??;
+        Ok(stanza_id.get().cloned())
     }
 
     /// Creates a persistent room. It has no owner if `owner` is the room itself.

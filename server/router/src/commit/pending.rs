@@ -147,6 +147,11 @@ impl Router {
                 continue;
             }
             let routed = pending.routed;
+            if let Some(slot) = routed.stanza_id_slot()
+                && let Some(id) = self.senders_stanza_id(&routed)
+            {
+                let _ = slot.set(id);
+            }
             match pending.after {
                 AfterSave::Deliver(to) => self.deliver(&routed, &to),
                 AfterSave::Route(address) => self.federation().deliver_to_route(&routed, &address),
@@ -158,6 +163,12 @@ impl Router {
                 session.finish_stanza(pending.bytes);
             }
         }
+    }
+
+    fn senders_stanza_id(&self, routed: &RoutedStanza) -> Option<String> {
+        let mut owners = routed.owners.iter();
+        let sender = owners.find(|owner| owner.role.sent && owner.role.archived)?;
+        Some(self.stanza_ids().encode(sender.account, routed.saved?))
     }
 
     pub(super) fn refuse_pending(self: &Arc<Self>, pending: PendingStanza, error: StanzaError) {

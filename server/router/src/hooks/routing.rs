@@ -149,6 +149,15 @@ impl RoutedStanza {
         }
     }
 
+    /// Returns the place for the message's stanza ID, if an API call wants it.
+    #[inline]
+    pub fn stanza_id_slot(&self) -> Option<&crate::StanzaIdSlot> {
+        match &self.sender {
+            Sender::Operator(caller) => caller.1.as_ref(),
+            _ => None,
+        }
+    }
+
     /// Returns the account's entry in `owners`, adding one if necessary.
     pub fn owner(&mut self, account: AccountNumber) -> &mut Owner {
         let at = match self

@@ -92,6 +92,14 @@ impl Object {
         self
     }
 
+    /// Appends a member of any shape, for the rare ones whose speed does not matter.
+    pub fn value(&mut self, name: &str, value: &impl serde::Serialize) -> &mut Object {
+        self.raw(
+            name,
+            serde_json::to_string(value).as_deref().unwrap_or("null"),
+        )
+    }
+
     pub fn finish(mut self) -> Vec<u8> {
         self.out.push(b'}');
         self.out

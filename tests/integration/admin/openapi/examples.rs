@@ -145,6 +145,7 @@ impl Examples<'_> {
             ("vcard", "name") => "NICKNAME",
             (_, "level") => "info",
             (_, "set") => "roomname=Hall",
+            (_, "url") => "https://example.com/balcony.jpg",
             (_, "filename") => "balcony.jpg",
             (_, "element") => "settings",
             (_, "nameSpace") => "urn:example:app",

@@ -59,6 +59,8 @@ fn every_argument_and_result_has_a_type() {
         let schema = arguments::schema(entry);
         untyped.extend(results::untyped_parts(entry.rule.command, &schema));
     }
+    // A message's custom data belongs to the application.
+    untyped.retain(|path| !path.ends_with(".data"));
     // The shape of an exported value depends on its part, and includes stored records.
     assert_eq!(untyped, ["ExportItem.value"]);
 }
@@ -101,7 +103,7 @@ fn document() -> Value {
                 "IdempotencyKey": {
                     "name": "Idempotency-Key",
                     "in": "header",
-                    "description": "For 24 hours, a retry with the same key returns the first result, without its secrets, and has no second effect.",
+                    "description": "For 24 hours, a retry with the same key returns the first result, without its secrets, and has no second effect. Its response has the header `Idempotent-Replayed: true`.",
                     "schema": { "type": "string", "minLength": 1, "maxLength": 255 },
                     "example": "order-42-shipped",
                 },
@@ -224,6 +226,7 @@ fn error_schema() -> Value {
         "examples": [{ "code": "badRequest", "message": "missing argument: user" }],
         "properties": {
             "code": { "type": "string", "description": "The cause, for programs." },
+            "reason": { "type": "string", "description": "A more exact cause, if there is one: `blockedByRecipient`, `blockedBySender`, `otherDomain`, `outOfReach` or `keyReused`." },
             "message": { "type": "string", "description": "The cause, for people. Its wording may change." },
         },
     })

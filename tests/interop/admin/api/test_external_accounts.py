@@ -101,6 +101,22 @@ def test_changes_create_the_accounts(own, domain):
     assert {user.jid for user in users} <= set(own.call("account/listUsers", domain=domain))
 
 
+@both_backends
+def test_provisioned_user_has_counts_and_gets_messages(own, log_in, domain):
+    user = new_user(own, domain)
+    assert "provisionUser" in refusal(own, "account/registerUser", domain=domain, username=user.user, password="unused")[2]
+    for _ in range(2):
+        assert own.call("account/provisionUser", user=user.jid)["jid"] == user.jid
+    assert own.call("inbox/countUnread", user=user.jid)["unread"] == 0
+    log_in(new_user(own, domain)).say(user.jid, "Welcome")
+    log_in(user).hears("Welcome")
+
+
+def test_provisioning_needs_a_user_of_an_external_backend(own, server):
+    assert refusal(own, "account/provisionUser", user=f"unknown@{HTTP_DOMAIN}")[1] == "notFound"
+    assert "registerUser" in refusal(server, "account/provisionUser", user=f"unknown@{DOMAIN}")[2]
+
+
 def test_reads_query_the_http_backend(own):
     for command in ("roster/listContacts", "session/listUserSessions", "device/list"):
         assert own.call(command, user=new_user(own, HTTP_DOMAIN).jid) == []

@@ -23,6 +23,7 @@ DISRUPTIVE = """
 # Arguments that a command needs, although its schema cannot say so.
 ALTERNATIVES = {
     "mam/purge": {"olderThanDays": 1},
+    **{command: {"body": "Hello"} for command in OPERATIONS if "attachments" in arguments_of(command)["properties"]},
     "muc/changeRoomConfiguration": {"set": ["title=Hall"]},
     "muc/listRooms": {"mucDomain": f"conference.{DOMAIN}"},
 }

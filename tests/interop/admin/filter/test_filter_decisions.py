@@ -168,6 +168,8 @@ def test_a_replacement_leaves_no_other_version_of_the_text(service, romeo, julie
         XHTML.format("<p>vile</p>"),
         ATTACHMENT.format(good),
         ATTACHMENT.format(bad),
+        "<file-sharing xmlns='urn:xmpp:sfs:0'><file xmlns='urn:xmpp:file:metadata:0'/>"
+        f"<sources><url-data xmlns='http://jabber.org/protocol/url-data' target='{bad}'/></sources></file-sharing>",
         "<fallback xmlns='urn:xmpp:fallback:0' for='urn:xmpp:reply:0'><body start='0' end='3'/></fallback>",
         "<request xmlns='urn:xmpp:receipts'/>",
     ]

@@ -1,11 +1,16 @@
 """The room commands work on a node that has neither the room nor the user's session."""
+import itertools
+import threading
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
+from functools import partial
 
 import pytest
 from meerkat_tests.server import SUBDOMAIN, unique
-from support.clusters import running_cluster
+from meerkat_tests.waiting import eventually
+from support.clusters import running_cluster, start_cluster, storage
 from support.graphql import as_user
-from support.rooms import await_subject, await_text, full_jid, light_room, muc_room
+from support.rooms import LIGHT_SERVICE, MUC_SERVICE, await_subject, await_text, full_jid, light_room, muc_room
 
 pytestmark = pytest.mark.long
 NODES = 3
@@ -94,3 +99,35 @@ def test_the_user_api(nodes, log_in):
     assert guest.query("session.countResources").value == 1
     nodes[0].call("account/changeUserPassword", user=bob.jid, newPassword="another password")
     assert guest.query("session.countResources").rejection == (401, "wrong_credentials")
+
+
+@pytest.mark.parametrize("store", ["sqlite", "postgres"])
+def test_keyed_creation_makes_one_room_when_its_node_dies(request, start_server, store):
+    settings = {"storage": storage(request, store)}
+    api, _, victim = start_cluster(start_server, lambda _: settings)
+    owner, created, numbers, is_over = api.account(), [], itertools.count(), threading.Event()
+
+    def create_until_over():
+        while not is_over.is_set():
+            number = next(numbers)
+            command, arguments = [
+                ("muc_light/createRoom", {"mucDomain": LIGHT_SERVICE}),
+                ("muc_light/createRoom", {"mucDomain": LIGHT_SERVICE, "id": f"named{number}"}),
+                ("muc/createInstantRoom", {"room": f"hall{number}@{MUC_SERVICE}"}),
+            ][number % 3]
+            attempt = partial(api.post, command, arguments | {"owner": owner.jid}, key=str(number))
+            response = eventually(lambda attempt=attempt: (it := attempt()).status != 503 and it, "an outcome", 90)
+            assert response.status == 200, response.body
+            created.append(response.json["jid"])
+
+    with ThreadPoolExecutor(24) as pool:
+        workers = [pool.submit(create_until_over) for _ in range(24)]
+        try:
+            eventually(lambda: len(created) >= 60, "the first rooms")
+            victim.kill()
+        finally:
+            is_over.set()
+        for worker in workers:
+            worker.result()
+    stored = [room["jid"] for room in api.call("muc_light/listRooms", mucDomain=LIGHT_SERVICE)]
+    assert sorted(stored) == sorted(jid for jid in created if jid.endswith(LIGHT_SERVICE))

@@ -14,7 +14,7 @@ from support.rooms import MUC_SERVICE, light_room
 
 CHECK_AUTH = "{ checkAuth { username authStatus } }"
 # The categories with operations that MongooseIM lacks.
-EXTENDED = {"inbox"}
+EXTENDED = {"inbox", "message"}
 WRONG = (401, "wrong_credentials")
 
 

@@ -4,6 +4,7 @@
 //! `Admin::run` allows a user only the commands that have a `UserRule`, which then act as its client.
 
 mod account_data;
+mod message;
 mod rooms;
 mod stanza;
 
@@ -44,6 +45,7 @@ pub static API: Api = Api {
         account_data::SESSION,
         account_data::TOKEN,
         account_data::VCARD,
+        message::MESSAGE,
         rooms::MUC,
         rooms::MUC_LIGHT,
         stanza::STANZA,

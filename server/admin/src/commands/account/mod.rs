@@ -25,7 +25,7 @@ use crate::password::{Password, required};
 use crate::rule::Effect::{Change, Read, ReadPrivate};
 use crate::rule::Rule;
 use crate::rule::Target::{Account, AccountParts, Scope};
-use crate::{Admin, CheckResult, Dispatcher, Refusal};
+use crate::{Admin, CheckResult, Code, Dispatcher, Refusal};
 
 /// The commands of `meerkatctl account`.
 #[derive(Serialize, Deserialize, clap::Subcommand)]
@@ -34,6 +34,8 @@ use crate::{Admin, CheckResult, Dispatcher, Refusal};
 pub enum AccountCommand {
     /// Create an account
     RegisterUser(RegisterUser),
+    /// Create the account of a JWT, LDAP or HTTP user before its first login, unless it exists
+    ProvisionUser(User),
     /// Delete an account and all its data, and close its sessions
     RemoveUser(User),
     /// Change an account's password, and close its sessions
@@ -90,6 +92,7 @@ pub(super) const RULES: &[Rule] = &[
             domain: "domain",
         }],
     ),
+    Rule::manage("account/provisionUser", Change, &[Account("user")]),
     Rule::manage("account/removeUser", Change, &[Account("user")]).for_own_account(),
     Rule::manage("account/changeUserPassword", Change, &[Account("user")]).for_own_account(),
     Rule::manage("account/checkPassword", ReadPrivate, &[Account("user")]),
@@ -354,6 +357,7 @@ pub struct RefusedRow {
 impl AccountCommand {
     pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
         match self {
+            Self::ProvisionUser(User { user }) => to.single(|admin| provision(admin, user)),
             Self::RegisterUser(arguments) => to.single(|admin| register(admin, arguments)),
             Self::RemoveUser(User { user }) => to.single(|admin| remove(admin, user)),
             Self::ChangeUserPassword(arguments) => {
@@ -405,9 +409,37 @@ async fn register(admin: &Admin, arguments: RegisterUser) -> Result<AccountResul
     let is_done = admin.was_created_by_interrupted_attempt(&jid).await?
         && directory.check_password(&jid, password).await?;
     if !is_done {
-        directory.create(&jid, password).await?;
+        directory.create(&jid, password).await.map_err(|error| {
+            let is_external = matches!(error, AccountError::ExternallyManaged(_));
+            let mut refusal = Refusal::from(error);
+            if is_external {
+                refusal.message += "; `account provisionUser` creates an account without one";
+            }
+            refusal
+        })?;
     }
     account_result(&jid, format!("The account {jid} was created"))
+}
+
+async fn provision(admin: &Admin, user: String) -> Result<AccountResult, Refusal> {
+    let jid = args::account(&user)?;
+    args::served_domain(admin, jid.domain())?;
+    let directory = &admin.node.directory;
+    let other_command = if admin.node.config().uses_single_sign_on(&jid) {
+        Some("approveSignIn")
+    } else {
+        (!directory.is_external(&jid)).then_some("registerUser")
+    };
+    if let Some(command) = other_command {
+        let why = format!("{jid} is not a JWT, LDAP or HTTP user; use `account {command}`");
+        return Err(Refusal::new(Code::BadRequest, why));
+    }
+    account_lookup::provision(admin, &jid.jid()).await?;
+    if directory.find(&jid).await?.is_none() {
+        let why = format!("{jid} is unknown to the authentication backend, or its name is banned");
+        return Err(Refusal::new(Code::NotFound, why));
+    }
+    account_result(&jid, format!("The account {jid} exists"))
 }
 
 async fn remove(admin: &Admin, user: String) -> Result<AccountResult, Refusal> {

@@ -20,8 +20,9 @@ use xmpp_core::{BareJid, Element, Stanza, Type, ns};
 
 use self::messages::MessagePage;
 use self::missing::MissingAccounts;
-use self::posting::{Poster, RoomSendResult, groupchat};
+use self::posting::{Poster, RoomSendResult};
 use self::target::Target;
+use super::shared::content::ContentArgs;
 use super::shared::room_management::RoomKind::Muc;
 use super::shared::room_management::members::{self as batches, MemberBatch};
 use super::shared::room_management::moderation::Sanction::{Ban, Mute};
@@ -149,9 +150,9 @@ pub enum MucCommand {
         /// The full JID of a session that is in the room [default: the room itself]
         #[arg(long, value_name = "JID")]
         from: Option<String>,
-        /// The message body
-        #[arg(long)]
-        body: String,
+        #[command(flatten)]
+        #[serde(flatten)]
+        content: ContentArgs,
         /// Apply the sender's own rights: fail unless it is in the room and has voice. The sender
         /// may then be a bare JID, and an owner's bare JID need not be in the room
         #[arg(long, requires = "from")]
@@ -162,9 +163,9 @@ pub enum MucCommand {
     SendSystemMessage {
         #[command(flatten)]
         room: Room,
-        /// The message body
-        #[arg(long)]
-        body: String,
+        #[command(flatten)]
+        #[serde(flatten)]
+        content: ContentArgs,
     },
     /// Send a private message from one occupant to another
     SendPrivateMessage(occupant::PrivateMessage),
@@ -416,11 +417,13 @@ impl MucCommand {
             Self::SendMessageToRoom {
                 room,
                 from,
-                body,
+                content,
                 as_user,
-            } => to.single(move |admin| send_message(admin, room, from, body, as_user)),
-            Self::SendSystemMessage { room, body } => {
-                to.single(|admin| async move { room.find(admin)?.post_system_message(&body).await })
+            } => to.single(move |admin| send_message(admin, room, from, content, as_user)),
+            Self::SendSystemMessage { room, content } => {
+                to.single(
+                    |admin| async move { room.find(admin)?.post_system_message(content).await },
+                )
             }
             Self::SendPrivateMessage(arguments) => {
                 to.single(|admin| occupant::send_private_message(admin, arguments))
@@ -449,7 +452,9 @@ async fn delete(
 ) -> Result<RoomChange, Refusal> {
     let destroy = reason.append_to(Element::new("destroy", ns::MUC_OWNER));
     let destroy = destroy.attr_opt(NO_TOMBSTONE, release.then_some("true"));
-    room.find(admin)?.set(destroy, "destroyed").await
+    let room = room.find(admin)?;
+    room.destroy(room.set(destroy, "destroyed")).await?;
+    Ok(room.change("destroyed"))
 }
 
 async fn list_occupants(
@@ -556,16 +561,17 @@ async fn send_message(
     admin: &Admin,
     room: Room,
     from: Option<String>,
-    body: String,
+    content: ContentArgs,
     as_user: bool,
 ) -> Result<RoomSendResult, Refusal> {
     let room = room.find(admin)?;
+    room.expect_message();
     let poster = match from {
         Some(from) if as_user => occupant::find_speaker(&room, &from).await?,
         Some(from) => Poster::Operator(args::address(&from)?),
         None => Poster::Operator(room.jid.jid()),
     };
-    room.post(poster, groupchat(&body), "sent").await
+    room.post_content(poster, content).await
 }
 
 impl Room {

@@ -11,6 +11,7 @@ use super::posting::{Poster, RoomSendResult};
 use super::target::Target;
 use super::{Reason, Room, RoomChange};
 use crate::commands::shared::args;
+use crate::commands::shared::content::ContentArgs;
 use crate::commands::stanza;
 use crate::{Admin, Code, Refusal, Subject};
 
@@ -27,9 +28,9 @@ pub struct PrivateMessage {
     /// The recipient's nickname
     #[arg(long)]
     to_nick: String,
-    /// The message body
-    #[arg(long)]
-    body: String,
+    #[command(flatten)]
+    #[serde(flatten)]
+    content: ContentArgs,
 }
 
 /// Arguments of `enterRoom`.
@@ -71,10 +72,9 @@ pub(super) async fn send_private_message(
     let room = arguments.room.find(admin)?;
     let from = find_sender(&room, &arguments.from).await?;
     let to = occupant_jid(&room, &arguments.to_nick)?;
-    let message = Stanza::message(Type::Chat)
-        .with_to(to)
-        .with_child(&Element::new("body", ns::CLIENT).text(&arguments.body))
-        .with_child(&Element::new("x", ns::MUC_USER));
+    let message = Stanza::message(Type::Chat).with_to(to.clone());
+    let message = arguments.content.add_to(message, admin, &from, &to).await?;
+    let message = message.with_child(&Element::new("x", ns::MUC_USER));
     let outcome = format!("sent to {}", arguments.to_nick);
     room.post(Poster::User(from), message, &outcome).await
 }

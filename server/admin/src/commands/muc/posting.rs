@@ -3,9 +3,10 @@
 use meerkat_modules::muc::author::Author;
 use meerkat_storage::Capability;
 use serde::{Deserialize, Serialize};
-use xmpp_core::{Element, Jid, Stanza, Type, ns};
+use xmpp_core::{Jid, Stanza, Type};
 
 use super::target::Target;
+use crate::commands::shared::content::ContentArgs;
 use crate::commands::shared::message_id;
 use crate::commands::shared::outgoing::{self, SendAs};
 use crate::commands::shared::text::display_fields;
@@ -21,6 +22,9 @@ pub struct RoomSendResult {
     /// The message's `id`.
     #[serde(default)]
     pub id: String,
+    /// The message's ID in the room (XEP-0359), or in its sender's archive if it is private.
+    #[serde(rename = "stanzaId", default, skip_serializing_if = "Option::is_none")]
+    stanza_id: Option<String>,
     message: String,
 }
 
@@ -34,11 +38,6 @@ pub enum Poster {
     Operator(Jid),
 }
 
-/// Returns a message to all occupants.
-pub fn groupchat(body: &str) -> Stanza {
-    Stanza::message(Type::Groupchat).with_child(&Element::new("body", ns::CLIENT).text(body))
-}
-
 impl Target<'_> {
     /// Sends a message with a new ID. Without a `to`, it is addressed to the room.
     pub async fn post(
@@ -48,18 +47,47 @@ impl Target<'_> {
         outcome: &str,
     ) -> Result<RoomSendResult, Refusal> {
         let result = self.send_result(outcome);
-        self.post_with_result(poster, message.with_id(&result.id), &result)
-            .await?;
-        Ok(result)
+        let sent = self.post_with_result(poster, message.with_id(&result.id), &result);
+        let stanza_id = sent.await?;
+        Ok(RoomSendResult {
+            stanza_id,
+            ..result
+        })
+    }
+
+    /// Sends a message with this content to all occupants.
+    pub async fn post_content(
+        &self,
+        poster: Poster,
+        content: ContentArgs,
+    ) -> Result<RoomSendResult, Refusal> {
+        let (Poster::User(from) | Poster::Operator(from)) = &poster;
+        let message = self.groupchat(from, content).await?;
+        self.post(poster, message, "sent").await
+    }
+
+    /// Calls `Admin::expect_message` for a message to all occupants.
+    pub fn expect_message(&self) {
+        self.admin.expect_message(&self.jid.jid(), &self.jid.jid());
+    }
+
+    async fn groupchat(&self, from: &Jid, content: ContentArgs) -> Result<Stanza, Refusal> {
+        let (message, room) = (Stanza::message(Type::Groupchat), self.jid.jid());
+        content.add_to(message, self.admin, from, &room).await
     }
 
     /// Sends a message from the room's own JID.
-    pub async fn post_system_message(&self, body: &str) -> Result<RoomSendResult, Refusal> {
+    pub async fn post_system_message(
+        &self,
+        content: ContentArgs,
+    ) -> Result<RoomSendResult, Refusal> {
+        self.expect_message();
         // In MUC Light, an empty body marks a change of the members or the configuration.
-        if body.is_empty() {
+        if content.has_empty_body() {
             return Err(Refusal::new(Code::BadRequest, "body must not be empty"));
         }
-        let message = self.signed(groupchat(body), Author::room(&self.jid))?;
+        let message = self.groupchat(&self.jid.jid(), content).await?;
+        let message = self.signed(message, Author::room(&self.jid))?;
         self.post(Poster::Operator(self.jid.jid()), message, "sent")
             .await
     }
@@ -78,17 +106,19 @@ impl Target<'_> {
         RoomSendResult {
             jid: self.jid.to_string(),
             id: message_id::generate(self.admin),
+            stanza_id: None,
             message: self.change(outcome).message,
         }
     }
 
-    /// Sends a message. A retry of the command with its idempotency key returns `result`.
+    /// Sends a message, and returns its stanza ID. A retry of the command with its idempotency key
+    /// returns `result`.
     pub async fn post_with_result(
         &self,
         poster: Poster,
         mut message: Stanza,
         result: &(impl Serialize + Sync),
-    ) -> Result<(), Refusal> {
+    ) -> Result<Option<String>, Refusal> {
         let admin = self.admin;
         message.to.get_or_insert_with(|| self.jid.jid());
         let message = stanza::validated(&message, admin)?;
@@ -100,15 +130,16 @@ impl Target<'_> {
             }
             (Poster::Operator(from), None) => {
                 let sender = SendAs::RoomOwner(&self.jid, &from, key);
-                return match outgoing::send(admin, message, sender).await {
-                    Ok(()) => Ok(()),
+                return match outgoing::send_message(admin, message, sender).await {
+                    Ok(stanza_id) => Ok(stanza_id),
                     Err(rejection) => Err(self.explain(rejection.into()).await),
                 };
             }
         };
-        match outgoing::send(admin, message.with_from(from), SendAs::Caller(key)).await {
-            Ok(()) => Ok(()),
-            Err(rejection) => Err(self.explain_to_user(rejection.into()).await),
+        let message = message.with_from(from);
+        match outgoing::send_message(admin, message.clone(), SendAs::Caller(key)).await {
+            Ok(stanza_id) => Ok(stanza_id),
+            Err(rejection) => Err(self.explain_rejection(&message, rejection.into()).await),
         }
     }
 }

@@ -6,7 +6,7 @@ use meerkat_storage::Store;
 use xmpp_core::{BareJid, Condition, Element, Jid, Stanza, StanzaError, Type, ns};
 
 use super::{RoomChange, RoomUserEntry};
-use crate::commands::shared::as_user;
+use crate::commands::shared::{as_user, outgoing};
 use crate::commands::stanza;
 use crate::{Admin, Code, Refusal, Subject};
 
@@ -51,6 +51,25 @@ impl Target<'_> {
         Ok(stored.affiliation_of(self.store(), owner).await? == Affiliation::Owner)
     }
 
+    /// Runs a request that destroys the room. If the room's node fails, its successor gets the
+    /// request again, and may find that the room is already gone.
+    pub async fn destroy<T>(
+        &self,
+        request: impl Future<Output = Result<T, Refusal>>,
+    ) -> Result<(), Refusal> {
+        let has_existed = StoredRoom::read(self.store(), &self.jid).await?.is_some();
+        let Err(refusal) = request.await else {
+            return Ok(());
+        };
+        if has_existed
+            && !refusal.is_temporary()
+            && StoredRoom::read(self.store(), &self.jid).await?.is_none()
+        {
+            return Ok(());
+        }
+        Err(refusal)
+    }
+
     /// Sends a stanza with owner privileges, from the room itself by default. Returns the payload
     /// of the reply. In a user's command, it is the user's own stanza instead, without privileges.
     pub async fn request(
@@ -74,10 +93,16 @@ impl Target<'_> {
     /// Routes a stanza as if a user had sent it, so the room applies that user's rights.
     pub async fn send_as(&self, from: Jid, to: Jid, stanza: Stanza) -> Result<(), Refusal> {
         let stanza = stanza::validated(&stanza.with_from(from).with_to(to), self.admin)?;
-        match as_user::submit(self.admin, stanza).await {
+        match as_user::submit(self.admin, stanza.clone()).await {
             Ok(()) => Ok(()),
-            Err(error) => Err(self.explain_to_user(error).await),
+            Err(error) => Err(self.explain_rejection(&stanza, error).await),
         }
+    }
+
+    /// Like [`Target::explain_to_user`], for a routed stanza, which may not have reached the room.
+    pub(super) async fn explain_rejection(&self, stanza: &Stanza, error: StanzaError) -> Refusal {
+        let reason = outgoing::find_reason(self.admin, stanza, &error).await;
+        self.explain_to_user(error).await.because(reason)
     }
 
     /// Converts a room's error for a stanza that had only a user's rights.

@@ -38,7 +38,7 @@ impl Target<'_> {
     }
 
     /// Returns a session of the account that is in the room.
-    pub(super) async fn session_of(&self, user: &BareJid) -> Result<Option<Jid>, Refusal> {
+    pub async fn session_of(&self, user: &BareJid) -> Result<Option<Jid>, Refusal> {
         let router = &self.admin.node.router;
         let has_occupants = router.has_service_at(self.jid.domain(), HostedService::Muc);
         if !has_occupants || router.cluster().find(user).is_empty() {
@@ -61,7 +61,7 @@ impl Target<'_> {
     }
 
     /// Checks that the caller may read the archive. Returns whether it sees real JIDs in it.
-    pub(super) async fn check_archive_access(&self) -> Result<bool, Refusal> {
+    pub async fn check_archive_access(&self) -> Result<bool, Refusal> {
         if self.admin.user.is_none() {
             return Ok(true);
         }

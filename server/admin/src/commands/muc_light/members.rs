@@ -6,11 +6,12 @@ use xmpp_core::{BareJid, Element, Stanza};
 
 use super::{LightRoom, find_user, namespace, provision_user, set_request};
 use crate::commands::muc::RoomChange;
-use crate::commands::muc::posting::{Poster, RoomSendResult, groupchat};
+use crate::commands::muc::posting::{Poster, RoomSendResult};
 use crate::commands::muc::target::Target;
+use crate::commands::shared::content::ContentArgs;
 use crate::commands::shared::text::display_fields;
 use crate::commands::shared::{account_lookup, args};
-use crate::{Admin, Code, ItemSender, Refusal, Subject};
+use crate::{Admin, Code, ItemSender, Refusal, RefusalReason, Subject};
 
 /// Arguments of `inviteUser`.
 #[derive(Serialize, Deserialize, clap::Args)]
@@ -46,9 +47,9 @@ pub struct RoomMessage {
     /// The member who sends the message
     #[arg(long, value_name = "JID")]
     from: String,
-    /// The message body
-    #[arg(long)]
-    body: String,
+    #[command(flatten)]
+    #[serde(flatten)]
+    content: ContentArgs,
 }
 
 /// A member of a MUC Light room.
@@ -107,7 +108,15 @@ pub(super) async fn invite(admin: &Admin, arguments: Invitation) -> Result<RoomC
         // The room skips such a user without an error (MUC Light section 4.5).
         (Ok(()), false) => {
             let why = format!("{recipient} was not added: it has blocked the room or {sender}");
-            Err(Refusal::new(Code::NotAllowed, why).about(Subject::Account))
+            let router = &admin.node.router;
+            let reason = if router.reaches(&room.jid.jid(), &recipient.jid(), None) {
+                RefusalReason::BlockedByRecipient
+            } else {
+                RefusalReason::OutOfReach
+            };
+            let reason = admin.user.is_none().then_some(reason);
+            let refusal = Refusal::new(Code::NotAllowed, why).about(Subject::Account);
+            Err(refusal.because(reason))
         }
     }
 }
@@ -131,7 +140,12 @@ pub(super) async fn kick(admin: &Admin, arguments: Kick) -> Result<RoomChange, R
         return Err(refusal);
     }
     let request = affiliation_request(&user, Affiliation::None);
-    room.request(None, request).await?;
+    // After a node's failure, the room may get the request twice, and reject the second.
+    if let Err(refusal) = room.request(None, request).await
+        && (refusal.is_temporary() || is_member(&room, &user).await?)
+    {
+        return Err(refusal);
+    }
     Ok(room.change(&format!("{user} was removed")))
 }
 
@@ -139,13 +153,13 @@ pub(super) async fn send_message(
     admin: &Admin,
     arguments: RoomMessage,
 ) -> Result<RoomSendResult, Refusal> {
+    let room = arguments.room.find(admin);
+    if let Ok(room) = &room {
+        room.expect_message();
+    }
     let sender = provision_user(admin, &arguments.from).await?.jid;
-    let room = arguments.room.find(admin)?;
-    let sent = room.post(
-        Poster::User(sender.jid()),
-        groupchat(&arguments.body),
-        "sent",
-    );
+    let room = room?;
+    let sent = room.post_content(Poster::User(sender.jid()), arguments.content);
     sent.await
         .map_err(|refusal| explain_to_member(refusal, &room, &sender))
 }

@@ -17,6 +17,7 @@ use xmpp_core::{Element, Stanza, Type};
 
 use super::muc::messages::{self, MessagePage};
 use super::muc::target::Target;
+use super::shared::content::ContentArgs;
 use super::shared::room_management::RoomKind::Light;
 use super::shared::room_management::members::{self as batches, MemberBatch};
 use super::shared::room_management::moderation::Sanction::{Ban, Mute};
@@ -72,9 +73,9 @@ pub enum MucLightCommand {
     SendSystemMessage {
         #[command(flatten)]
         room: LightRoom,
-        /// The message body
-        #[arg(long)]
-        body: String,
+        #[command(flatten)]
+        #[serde(flatten)]
+        content: ContentArgs,
     },
     /// Print the newest messages of a room's archive
     GetRoomMessages {
@@ -248,8 +249,10 @@ impl MucLightCommand {
             Self::SendMessageToRoom(arguments) => {
                 to.single(|admin| members::send_message(admin, arguments))
             }
-            Self::SendSystemMessage { room, body } => {
-                to.single(|admin| async move { room.find(admin)?.post_system_message(&body).await })
+            Self::SendSystemMessage { room, content } => {
+                to.single(
+                    |admin| async move { room.find(admin)?.post_system_message(content).await },
+                )
             }
             Self::GetRoomMessages { room, page } => {
                 to.single(|admin| async move { messages::read(room.find(admin)?, page).await })

@@ -149,6 +149,7 @@ pub(super) async fn create(
     let owner = provision_user(admin, &arguments.owner).await?;
     let service = args::domain(&arguments.muc_domain)?;
     check_service(admin, &service)?;
+    let is_generated = arguments.id.is_none();
     let id = arguments.id.unwrap_or_else(|| admin.generated_name());
     let jid = BareJid::new(Some(&id), &service).map_err(|error| {
         let why = format!("{id:?} is not a valid room ID: {error}");
@@ -178,6 +179,8 @@ pub(super) async fn create(
     let room = match room.request(Some(owner.jid.jid()), request).await {
         Ok(_) => details(&room).await?,
         Err(refusal) if refusal.code != Code::Exists => return Err(refusal),
+        // No other request knows a generated name.
+        Err(_) if is_generated => details(&room).await?,
         Err(_) if room.is_from_interrupted_attempt(Some(&owner.jid)).await? => {
             details(&room).await?
         }
@@ -230,7 +233,7 @@ pub(super) async fn configure(
 pub(super) async fn delete(admin: &Admin, room: LightRoom) -> Result<RoomChange, Refusal> {
     let room = room.find(admin)?;
     let request = set_request(&namespace("destroy"), []);
-    room.request(None, request).await?;
+    room.destroy(room.request(None, request)).await?;
     Ok(room.change("deleted"))
 }
 

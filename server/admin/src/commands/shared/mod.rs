@@ -4,6 +4,7 @@ pub(super) mod account_data;
 pub(super) mod account_lookup;
 pub(crate) mod args;
 pub(super) mod as_user;
+pub(super) mod content;
 pub mod history;
 pub mod json_arg;
 pub(super) mod message_id;

@@ -2,9 +2,9 @@
 
 use meerkat_router::{Rejection, retry_later_error};
 use meerkat_storage::idempotency::NewKey;
-use xmpp_core::{BareJid, Jid, Stanza, StanzaError};
+use xmpp_core::{BareJid, Condition, Element, ErrorType, Jid, Stanza, StanzaError, ns};
 
-use crate::Admin;
+use crate::{Admin, RefusalReason};
 
 /// The sender that the router assumes for a stanza. A key is saved together with its message.
 pub enum SendAs<'a> {
@@ -26,6 +26,16 @@ pub enum SendAs<'a> {
 
 /// Checks the reach from a stanza's `from` to its `to`, and routes it.
 pub async fn send(admin: &Admin, stanza: Stanza, sender: SendAs<'_>) -> Result<(), Rejection> {
+    send_message(admin, stanza, sender).await.map(drop)
+}
+
+/// Like [`send`], but returns the stanza ID that a message from `Caller` or `RoomOwner` has in its
+/// room, or else in its sender's archive.
+pub async fn send_message(
+    admin: &Admin,
+    stanza: Stanza,
+    sender: SendAs<'_>,
+) -> Result<Option<String>, Rejection> {
     let (router, user) = (&admin.node.router, admin.user.as_ref());
     if let (SendAs::Caller(_), Some(user)) = (&sender, user)
         && stanza.from.as_ref().is_none_or(|from| from.bare() != *user)
@@ -44,21 +54,50 @@ pub async fn send(admin: &Admin, stanza: Stanza, sender: SendAs<'_>) -> Result<(
         admin.check_tenant_reach(from, to).await?;
     }
     match sender {
-        SendAs::Caller(key) => Box::pin(router.submit_from_api(user, stanza, key)).await?,
+        SendAs::Caller(key) => return Box::pin(router.submit_from_api(user, stanza, key)).await,
         SendAs::Operator => Box::pin(router.submit_as_operator(stanza)).await?,
         SendAs::Server => {
             Box::pin(router.send(stanza)).await;
         }
         SendAs::ServerForOperator => Box::pin(router.send_as_operator(stanza)).await?,
         SendAs::RoomOwner(room, from, key) => {
-            Box::pin(admin.node.rooms.post(room, from, stanza, key, router)).await?;
+            return Ok(Box::pin(admin.node.rooms.post(room, from, stanza, key, router)).await?);
         }
         SendAs::EditedAuthor(key) => Box::pin(router.submit_correction(stanza, key)).await?,
         SendAs::RemovedAuthor(author) => {
             Box::pin(router.send_removal_notice(author, stanza)).await?;
         }
     }
-    Ok(())
+    Ok(None)
+}
+
+/// Returns the reason for a rejection that its condition does not show. The recipient's block is
+/// revealed only to a caller that could read the block list (delivery: no-account-probing).
+pub async fn find_reason(
+    admin: &Admin,
+    stanza: &Stanza,
+    error: &StanzaError,
+) -> Option<RefusalReason> {
+    let (from, to) = (stanza.from.as_ref()?, stanza.to.as_ref()?);
+    if error.type_ == ErrorType::Wait {
+        return None;
+    }
+    if admin.check_tenant_reach(from, to).await.err().as_ref() == Some(error) {
+        return Some(RefusalReason::OutOfReach);
+    }
+    if error.extra.as_deref().map(Element::ns) == Some(ns::BLOCKING_ERRORS) {
+        return Some(RefusalReason::BlockedBySender);
+    }
+    let (router, recipient) = (&admin.node.router, to.bare());
+    if error.condition != Condition::ServiceUnavailable
+        || !router.is_served(to.domain())
+        || admin.check_may_act_for(&recipient).is_err()
+    {
+        return None;
+    }
+    let account = router.accounts().find(&recipient).get().await.ok()??;
+    let is_blocked = account.denies_stanza(None, stanza);
+    is_blocked.then_some(RefusalReason::BlockedByRecipient)
 }
 
 /// Sends an IQ request from [`SendAs::Server`]. Returns `None` unless a response arrives.

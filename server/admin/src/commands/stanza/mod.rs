@@ -16,20 +16,23 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::{Condition, Element, Jid, Kind, Stanza, StanzaError, StreamError, Type, ns};
 
 use self::messages::{GetLastMessages, SubscribeForMessages};
+use self::submission::Submitted;
 use super::session;
+use super::shared::content::ContentArgs;
 use super::shared::outgoing::{self, SendAs};
 use super::shared::{account_lookup, args, message_id};
+use super::stored_message::Conversation;
 use crate::rule::Effect::{ReadPrivate, Send};
 use crate::rule::Rule;
 use crate::rule::Target::{Account, Recorded, StanzaSender};
-use crate::{Admin, Code, Dispatcher, Refusal, SecretField, Subject};
+use crate::{Admin, Code, Dispatcher, Refusal, RefusalReason, SecretField, Subject};
 
 /// The commands of `meerkatctl stanza`.
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase")]
 #[command(rename_all = "camelCase")]
 pub enum StanzaCommand {
-    /// Send a message, by default of type chat
+    /// Send a message to an account or a room
     SendMessage(SendMessage),
     /// Send a headline, which only the recipient's online clients receive
     SendMessageHeadLine(SendHeadline),
@@ -88,10 +91,10 @@ pub struct SendMessage {
     /// The recipient's bare or full JID
     #[arg(long, value_name = "JID")]
     pub to: String,
-    /// The message body
-    #[arg(long)]
-    pub body: String,
-    /// The message type; chat if omitted
+    #[command(flatten)]
+    #[serde(flatten)]
+    content: ContentArgs,
+    /// The message type; if omitted, groupchat for a room of this server, and otherwise chat
     #[arg(long = "type", value_name = "TYPE", ignore_case = true)]
     #[serde(rename = "type", default, skip_serializing_if = "Option::is_none")]
     pub type_: Option<MessageType>,
@@ -185,18 +188,23 @@ pub enum MessageType {
 pub(super) struct SendResult {
     /// The stanza's `id`.
     id: Option<String>,
+    /// The ID that `sendMessage` has given the message in its room, or else in its sender's archive
+    /// (XEP-0359).
+    #[serde(rename = "stanzaId", default, skip_serializing_if = "Option::is_none")]
+    stanza_id: Option<String>,
     /// The response to an IQ request.
     #[serde(skip_serializing_if = "Option::is_none")]
     answer: Option<SecretField>,
     /// With `bounce`, the error condition if the stanza was rejected.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    rejected: Option<String>,
+    pub rejected: Option<String>,
 }
 
 impl SendResult {
     fn of(stanza: &Stanza) -> SendResult {
         SendResult {
             id: stanza.id.as_deref().map(str::to_owned),
+            stanza_id: None,
             answer: None,
             rejected: None,
         }
@@ -233,15 +241,19 @@ impl StanzaCommand {
 }
 
 async fn send_message(admin: &Admin, arguments: SendMessage) -> Result<SendResult, Refusal> {
+    let from = args::address(&arguments.from)?;
+    let to = args::address(&arguments.to)?;
+    admin.expect_message(&from, &to);
     let type_ = match arguments.type_ {
+        None if Conversation::is_room(admin, &to) => Type::Groupchat,
         None | Some(MessageType::Chat) => Type::Chat,
         Some(MessageType::Normal) => Type::Normal,
         Some(MessageType::Headline) => Type::Headline,
         Some(MessageType::Groupchat) => Type::Groupchat,
     };
-    let message = message(type_, arguments.subject, Some(arguments.body))
-        .with_from(args::address(&arguments.from)?)
-        .with_to(args::address(&arguments.to)?);
+    let message = message(type_, arguments.subject, None);
+    let message = arguments.content.add_to(message, admin, &from, &to).await?;
+    let message = message.with_from(from).with_to(to);
     let hint = (arguments.keep_unread).then(|| Element::new("keep-unread", KEEP_UNREAD));
     let message = hint.iter().fold(message, Stanza::with_child);
     check_size(&serialize(&message), admin)?;
@@ -291,7 +303,12 @@ async fn send_xml(admin: &Admin, arguments: SendStanza) -> Result<SendResult, Re
     if let Some(to) = &arguments.to {
         stanza.to = Some(args::address(to)?);
     }
-    send(admin, stanza, arguments.options).await
+    // A retry could not find the stanza ID again, because the caller's `id` need not be unique.
+    let result = send(admin, stanza, arguments.options).await?;
+    Ok(SendResult {
+        stanza_id: None,
+        ..result
+    })
 }
 
 /// Returns when the stanza is saved, forwarded or rejected (delivery: saved-first).
@@ -329,10 +346,13 @@ pub(super) async fn send_with_key(
     // A user must not learn from `check_recipient` which accounts exist.
     if options.bounce || admin.user.is_some() {
         account_lookup::provision(admin, &to).await?;
-        if let Some(error) = submission::submit(admin, &stanza, key).await? {
-            admin.claim_key().await?;
-            admin.node.router.bounce(&stanza, &error).await;
-            result.rejected = Some(error.condition.as_str().to_owned());
+        match submission::submit(admin, &stanza, key).await? {
+            Submitted::Sent(stanza_id) => result.stanza_id = stanza_id,
+            Submitted::Rejected(error) => {
+                admin.claim_key().await?;
+                admin.node.router.bounce(&stanza, &error).await;
+                result.rejected = Some(error.condition.as_str().to_owned());
+            }
         }
         return Ok(result);
     }
@@ -340,10 +360,18 @@ pub(super) async fn send_with_key(
     if stanza.kind == Kind::Iq && matches!(stanza.type_, Type::Get | Type::Set) {
         let answer = Box::pin(send_iq_request(admin, stanza, &to)).await?;
         result.answer = Some(SecretField(answer));
-    } else if let Some(error) = submission::submit(admin, &stanza, key).await? {
-        return Err(error.into());
+        return Ok(result);
     }
-    Ok(result)
+    match submission::submit(admin, &stanza, key).await? {
+        Submitted::Sent(stanza_id) => Ok(SendResult {
+            stanza_id,
+            ..result
+        }),
+        Submitted::Rejected(error) => {
+            let reason = Box::pin(outgoing::find_reason(admin, &stanza, &error)).await;
+            Err(Refusal::from(error).because(reason))
+        }
+    }
 }
 
 /// Sends an IQ request and returns the response. The request gets an ID by which any node
@@ -430,7 +458,11 @@ fn new_id() -> String {
 /// silently, and archives others for their sender.
 pub(super) async fn check_recipient(admin: &Admin, from: &Jid, to: &Jid) -> Result<(), Refusal> {
     // A caller must not learn which accounts exist beyond its reach.
-    admin.check_tenant_reach(from, to).await?;
+    if let Err(error) = admin.check_tenant_reach(from, to).await {
+        let refusal = Refusal::from(error);
+        let reason = (!refusal.is_temporary()).then_some(RefusalReason::OutOfReach);
+        return Err(refusal.because(reason));
+    }
     let (router, domain) = (&admin.node.router, to.domain());
     if router.is_served(domain) {
         check_account(admin, to, IfUnverifiable::Create).await

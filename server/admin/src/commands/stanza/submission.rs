@@ -8,13 +8,21 @@ use xmpp_core::{BareJid, Condition, ErrorType, Jid, Kind, Stanza, StanzaError, T
 use crate::commands::shared::outgoing::{self, SendAs};
 use crate::{Admin, Code, Refusal, Subject};
 
-/// Routes a stanza. Returns the error with which its recipient rejected it, if any. Fails if this
-/// server did not accept it, because the caller must then not take it for handled.
+/// The outcome of a stanza that this server has accepted.
+pub(in crate::commands) enum Submitted {
+    /// It was sent. An archived message has a stanza ID.
+    Sent(Option<String>),
+    /// Its recipient has rejected it.
+    Rejected(StanzaError),
+}
+
+/// Routes a stanza. Fails if this server did not accept it, because the caller must then not take it
+/// for handled.
 pub(super) async fn submit(
     admin: &Admin,
     stanza: &Stanza,
     key: Option<Box<NewKey>>,
-) -> Result<Option<StanzaError>, Refusal> {
+) -> Result<Submitted, Refusal> {
     check_presence(admin, stanza)?;
     let service_message = service_message(admin, stanza);
     let sender = match &service_message {
@@ -29,9 +37,9 @@ pub(in crate::commands) async fn submit_as(
     admin: &Admin,
     stanza: &Stanza,
     sender: SendAs<'_>,
-) -> Result<Option<StanzaError>, Refusal> {
-    let error = match outgoing::send(admin, stanza.clone(), sender).await {
-        Ok(()) => return Ok(None),
+) -> Result<Submitted, Refusal> {
+    let error = match outgoing::send_message(admin, stanza.clone(), sender).await {
+        Ok(stanza_id) => return Ok(Submitted::Sent(stanza_id)),
         Err(Rejection::OfflineQueueFull) => return Err(offline_queue_full(admin, stanza)),
         Err(Rejection::TooLarge(error)) => return Err(Refusal::from(error).about(Subject::Policy)),
         Err(Rejection::Other(error)) => error,
@@ -43,7 +51,7 @@ pub(in crate::commands) async fn submit_as(
         Condition::PolicyViolation if error.type_ != ErrorType::Cancel => {
             Err(Refusal::from(error).about(Subject::Policy))
         }
-        _ => Ok(Some(error)),
+        _ => Ok(Submitted::Rejected(error)),
     }
 }
 

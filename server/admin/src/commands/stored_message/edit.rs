@@ -2,6 +2,7 @@
 
 use meerkat_modules::muc::author::Author;
 use meerkat_services::conversation::reference::{CORRECTION, is_retraction, is_tombstone};
+use meerkat_services::conversation::{Attachment, MessageContent};
 use serde::{Deserialize, Serialize};
 use xmpp_core::{ChildRef, Element, Stanza, ns};
 
@@ -11,7 +12,8 @@ use crate::commands::muc::posting::Poster;
 use crate::commands::shared::message_id;
 use crate::commands::shared::outgoing::SendAs;
 use crate::commands::shared::text::display_fields;
-use crate::commands::stanza::{self, submission};
+use crate::commands::stanza;
+use crate::commands::stanza::submission::{self, Submitted};
 use crate::{Admin, Code, Refusal};
 
 /// The result of `edit`.
@@ -66,8 +68,8 @@ pub(super) async fn edit(
     let correction = stanza::validated(&correction, admin)?;
     let key = admin.key_for(&correction, &result).await?;
     match submission::submit_as(admin, &correction, SendAs::EditedAuthor(key)).await? {
-        Some(error) => Err(error.into()),
-        None => Ok(result),
+        Submitted::Rejected(error) => Err(error.into()),
+        Submitted::Sent(_) => Ok(result),
     }
 }
 
@@ -75,22 +77,28 @@ pub(super) async fn edit(
 /// app's own elements.
 fn correction(message: &MessageHistory, body: &str) -> Result<Stanza, Refusal> {
     let mut stanza = message.latest().stanza.clone();
-    let text = stanza
-        .payload
-        .text_of("body", ns::CLIENT)
-        .unwrap_or_default();
+    let old = MessageContent::of(&stanza);
+    let is_empty = old.body.is_none() && old.attachments.is_empty() && old.data.is_none();
     let is_encrypted =
         |child: ChildRef| matches!(child.name, "encrypted" | "encryption" | "openpgp");
     let obstacle = match message.client_id() {
         _ if is_tombstone(&message.original.stanza) => "was removed",
         _ if stanza.payload.children().any(is_encrypted) => "is encrypted",
-        _ if text.is_empty() || is_retraction(&stanza) => "has no text",
+        _ if is_empty || is_retraction(&stanza) => "has no text",
         None => "has no `id` to which a correction could refer",
         Some(id) => {
             stanza.payload.retain(is_repeated);
-            return Ok(stanza
-                .with_child(&Element::new("body", ns::CLIENT).text(body))
-                .with_child(&Element::new("replace", CORRECTION).attr("id", id)));
+            // The form of attachments depends on the text, so they are written again.
+            stanza
+                .payload
+                .retain(|child| Attachment::in_child(child).is_none());
+            let new = MessageContent {
+                body: Some(body.to_owned()),
+                attachments: old.attachments,
+                ..MessageContent::default()
+            };
+            let replace = Element::new("replace", CORRECTION).attr("id", id);
+            return Ok(new.add_to(stanza).with_child(&replace));
         }
     };
     let why = format!("the message cannot be edited, because it {obstacle}");

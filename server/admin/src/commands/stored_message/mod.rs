@@ -2,7 +2,9 @@
 //! archive.
 
 mod archive;
+mod conversation;
 mod edit;
+mod react;
 mod remove;
 
 use std::fmt;
@@ -13,6 +15,7 @@ use xmpp_core::date::format_utc;
 use xmpp_core::{Jid, ns};
 
 use self::archive::{Archive, Version};
+pub(crate) use self::conversation::Conversation;
 use super::shared::text::one_line;
 use super::stanza;
 use crate::rule::Effect::{Change, ReadPrivate};
@@ -36,6 +39,8 @@ pub enum MessageCommand {
         #[arg(long)]
         body: String,
     },
+    /// Set a user's reactions to a message
+    React(react::React),
     /// Erase a message and its edits from the archives, and notify the clients
     Remove {
         #[command(flatten)]
@@ -52,6 +57,14 @@ const TARGETS: &[Target] = &[Account("archive"), Recorded("id"), Recorded("with"
 pub(super) const RULES: &[Rule] = &[
     Rule::manage("message/get", ReadPrivate, TARGETS),
     Rule::manage("message/edit", Change, TARGETS).saves_key_with_message(),
+    // It has only the user's own rights, so the room may be in another domain.
+    Rule::manage(
+        "message/react",
+        crate::rule::Effect::Send,
+        &[Account("from"), Recorded("to"), Recorded("id")],
+    )
+    .for_own_account()
+    .saves_key_with_message(),
     Rule::manage("message/remove", Change, TARGETS),
 ];
 
@@ -113,6 +126,7 @@ impl MessageCommand {
         match self {
             Self::Get(message) => to.single(|admin| get(admin, message)),
             Self::Edit { message, body } => to.single(|admin| edit::edit(admin, message, body)),
+            Self::React(arguments) => to.single(|admin| react::react(admin, arguments)),
             Self::Remove { message, reason } => {
                 to.single(|admin| remove::remove(admin, message, reason))
             }

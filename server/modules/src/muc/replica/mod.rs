@@ -18,7 +18,7 @@ use ahash::HashMap;
 use cluster::NodeId;
 use meerkat_base::task::{Task, panic_on_request};
 use meerkat_router::session::{End, Session};
-use meerkat_router::{Router, Undecided, in_doubt};
+use meerkat_router::{Router, StanzaIdSlot, StanzaIds, Undecided, in_doubt};
 use parking_lot::Mutex;
 use tokio::sync::oneshot;
 use tokio::time::{Instant, sleep_until};
@@ -65,6 +65,8 @@ pub enum Event {
 pub enum Waiter {
     Stanza(Undecided),
     Task(oneshot::Sender<Outcome>),
+    /// Like `Task`, for a message whose stanza ID is wanted.
+    Post(oneshot::Sender<Outcome>, StanzaIdSlot),
     Discard,
 }
 
@@ -161,10 +163,18 @@ impl Waiter {
         }
     }
 
+    fn stanza_id_slot(&self) -> Option<&StanzaIdSlot> {
+        match self {
+            Waiter::Stanza(stanza) => stanza.stanza_id_slot(),
+            Waiter::Post(_, slot) => Some(slot),
+            Waiter::Task(_) | Waiter::Discard => None,
+        }
+    }
+
     pub fn finish(self, outcome: Outcome, router: &Arc<Router>) {
         match self {
             Waiter::Stanza(stanza) => stanza.decide(outcome.err(), router),
-            Waiter::Task(task) => _ = task.send(outcome),
+            Waiter::Task(task) | Waiter::Post(task, _) => _ = task.send(outcome),
             Waiter::Discard => {}
         }
     }
@@ -398,7 +408,20 @@ impl Replica {
             }
             _ => {}
         }
+        if let Some(slot) = waiter.stanza_id_slot()
+            && outcome.is_ok()
+            && let Some(id) = self.stanza_id_of(request.id)
+        {
+            let _ = slot.set(id);
+        }
         waiter.finish(outcome, &self.router);
+    }
+
+    /// Returns the stanza ID of a request's message, which the room publishes before the outcome.
+    fn stanza_id_of(&self, request: RequestId) -> Option<String> {
+        let mut newest_first = self.view.log.messages.iter().rev();
+        let message = newest_first.find(|message| message.request == request)?;
+        StanzaIds::find(&message.stanza, &self.view.room)
     }
 
     /// Fails the requests whose deadline has passed. Reattaching makes the room discard the

@@ -14,7 +14,7 @@ pub use read::reactions_of;
 pub use write::with_reactions;
 
 /// Out of Band Data (XEP-0066).
-pub const OOB: &str = "jabber:x:oob";
+const OOB: &str = "jabber:x:oob";
 /// Stateless File Sharing (XEP-0447).
 const FILE_SHARING: &str = "urn:xmpp:sfs:0";
 /// File Metadata Element (XEP-0446).

@@ -34,12 +34,10 @@ impl MessageContent {
         let mut content = MessageContent::default();
         for child in stanza.payload.children() {
             match (child.ns, child.name) {
-                (OOB, "x") => content.attach(linked_file(&child.element())),
-                (FILE_SHARING, "file-sharing") => content.attach(shared_file(&child.element())),
+                (OOB | FILE_SHARING, _) => content.attach(Attachment::in_child(&child)),
                 (REFERENCE, "reference") | (MENTIONS, "mention") => {
-                    let reference = child.element();
-                    content.attach(shared_media(&reference));
-                    content.mention(mention(&reference));
+                    content.attach(Attachment::in_child(&child));
+                    content.mention(mention(&child.element()));
                 }
                 (ns::REPLY, "reply") if content.reply_to.is_none() => {
                     content.reply_to = reply(&child.element());
@@ -55,17 +53,9 @@ impl MessageContent {
         content
     }
 
-    /// Returns whether the child is one that [`MessageContent::add_to`] writes, or another form of
-    /// one.
-    pub fn is_part(child: &ChildRef) -> bool {
-        child.is("body", ns::CLIENT)
-            || [OOB, FILE_SHARING, REFERENCE, MENTIONS, FALLBACK].contains(&child.ns)
-            || [ns::REPLY, JSON, JSON_MESSAGE].contains(&child.ns)
-    }
-
     /// Adds a file. Apps describe one file in several forms, of which the fullest is kept.
     fn attach(&mut self, file: Option<Attachment>) {
-        let Some(file) = file.filter(|file| is_web_url(&file.url)) else {
+        let Some(file) = file else {
             return;
         };
         let has_room = self.attachments.len() < MAX_ATTACHMENTS;
@@ -150,6 +140,19 @@ impl MessageContent {
     fn has_only_urls(&self, text: &str) -> bool {
         let is_url = |word| self.attachments.iter().any(|file| file.url == word);
         text.split_whitespace().all(is_url)
+    }
+}
+
+impl Attachment {
+    /// Returns the file that a child of a message describes, in any of the forms.
+    pub fn in_child(child: &ChildRef) -> Option<Attachment> {
+        let file = match (child.ns, child.name) {
+            (OOB, "x") => linked_file(&child.element()),
+            (FILE_SHARING, "file-sharing") => shared_file(&child.element()),
+            (REFERENCE, "reference") => shared_media(&child.element()),
+            _ => None,
+        };
+        file.filter(|file| is_web_url(&file.url))
     }
 }
 

@@ -8,7 +8,8 @@ use xmpp_core::{Element, Jid, Stanza, Type, ns};
 use super::super::head::{bare, unescaped};
 use super::super::json::{Members, Object};
 use super::truncate_with_ellipsis;
-use crate::conversation::MessageKind;
+use crate::conversation::content::reactions_of;
+use crate::conversation::{MessageContent, MessageKind};
 
 /// Writes the fields `kind` and `target_id`.
 pub(super) fn write_kind(kind: &MessageKind, event: &mut Object) {
@@ -28,8 +29,8 @@ pub(super) fn write_kind(kind: &MessageKind, event: &mut Object) {
     }
 }
 
-/// Adds the sender, the room and the kind of a stored message to `event`. Returns `body` and
-/// `members` separately, because an event may be too large for them.
+/// Adds the sender, the room and the kind of a stored message to `event`. Returns the content
+/// separately, because an event may be too large for it.
 pub(super) fn describe(stanza: &Stanza, event: &mut Object) -> Members {
     let from = stanza.from.as_ref().map_or("", Jid::bare_str);
     // Only rooms store groupchat messages. They replace any `<x/>` of the sender with their own
@@ -56,7 +57,34 @@ pub(super) fn describe(stanza: &Stanza, event: &mut Object) -> Members {
     {
         write_members(&changes, &mut content);
     }
+    if matches!(kind, MessageKind::Reaction(_)) {
+        if let Some(emoji) = reactions_of(stanza) {
+            content.texts("reactions", emoji.iter().map(String::as_str));
+        }
+    } else if MessageContent::without_body(stanza) != MessageContent::default() {
+        write_parts(&MessageContent::of(stanza), &mut content);
+    }
     content.into_members()
+}
+
+/// Writes the parts that a plain message lacks, in the form that the API has.
+fn write_parts(parts: &MessageContent, content: &mut Object) {
+    content.text_or_null("text", parts.body.as_deref());
+    if !parts.attachments.is_empty() {
+        content.value("attachments", &parts.attachments);
+    }
+    if let Some(reply) = &parts.reply_to {
+        content.value("reply_to", reply);
+    }
+    if !parts.mentions.is_empty() {
+        content.value("mentions", &parts.mentions);
+    }
+    if let Some(data) = &parts.data {
+        content.value("data", data);
+    }
+    if parts.encrypted {
+        content.boolean("encrypted", true);
+    }
 }
 
 /// Returns the first body that has text. The usual one, without attributes, needs no parser.

@@ -277,7 +277,7 @@ impl EventFormatter {
 /// The fields shared by all events of one message, serialized once.
 struct MessageFields<'m> {
     common: Members,
-    /// `body` and `members`, unless the stanza is corrupt.
+    /// `body` and the other content, unless the stanza is corrupt.
     content: Option<Members>,
     time: String,
     stanza: JsonString,
