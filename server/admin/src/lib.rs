@@ -35,6 +35,7 @@ use std::time::Duration;
 
 use meerkat_base::task::Task;
 use meerkat_node::{Listening, Node};
+use meerkat_services::conversation::ConversationPages;
 use meerkat_telemetry::logging::Logging;
 use xmpp_core::BareJid;
 
@@ -64,6 +65,7 @@ pub struct Admin {
     token_uses: Arc<TokenUses>,
     user_limits: Arc<UserLimits>,
     running_keys: Arc<RunningKeys>,
+    pages: Arc<ConversationPages>,
     /// The current command's use of its idempotency key. Only [`Admin::run`] sets it.
     attempt: Option<Arc<Attempt>>,
     /// The account whose user runs the current command, or `None` for an operator. Only
@@ -110,6 +112,7 @@ impl Admin {
             token_uses,
             user_limits: Arc::default(),
             running_keys: Arc::default(),
+            pages: Arc::default(),
             attempt: None,
             user: None,
             administrator: None,

@@ -55,8 +55,6 @@ mod vcard;
 mod vcard4;
 mod version;
 
-pub use mam::tombstone_payload;
-
 use std::sync::Arc;
 
 use arc_swap::ArcSwap;

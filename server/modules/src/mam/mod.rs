@@ -26,7 +26,7 @@ use xmpp_core::{Jid, Kind, StanzaError, ns};
 
 pub use enforcement::ArchiveEnforcement;
 use resent::Resent;
-pub use retraction::{Retractions, tombstone_payload};
+pub use retraction::Retractions;
 use retries::Retries;
 
 pub struct Mam {

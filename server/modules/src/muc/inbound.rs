@@ -24,6 +24,7 @@ use super::link::EstimateSize;
 use super::occupant::{OccupantSession, delivery, unavailable_presence};
 use super::outage::Outage;
 use super::reach::check_named_users;
+use super::related::{RelatedStanzas, may_be_removal};
 use super::replica::Waiter;
 use super::wire::{Action, Outcome, Reply, Request};
 use super::{Rooms, discovery, log, store_unavailable, temporary_error};
@@ -166,11 +167,15 @@ impl Rooms {
         // Many of these may be in flight at once, and share a commit. The server's own stanzas come
         // from tasks that must not block.
         if routed.stanza.type_ == Type::Groupchat || matches!(routed.sender, Sender::Server) {
-            let request = Request::new(
-                occupant_session,
-                Action::Stanza(routed.stanza.clone()),
-                router,
-            );
+            let mut stanza = routed.stanza.clone();
+            if may_be_removal(&stanza) && !matches!(routed.sender, Sender::Server) {
+                let sender = occupant_session.jid.bare();
+                let adding = self.add_related(&mut stanza, &room, &sender, router);
+                if let Err(error) = Box::pin(adding).await {
+                    return router.finish(routed, Some(error)).await;
+                }
+            }
+            let request = Request::new(occupant_session, Action::Stanza(stanza), router);
             let request = Request {
                 is_retry: routed.may_be_retry(),
                 key: routed.key.clone(),
@@ -294,8 +299,14 @@ impl Rooms {
                 self.ping(stanza, &room, occupant_session, router).await
             }
             Some(_) => {
-                self.send_checked(&routed, &room, occupant_session, stanza.clone(), router)
-                    .await
+                let (mut stanza, sender) = (stanza.clone(), requester.bare());
+                match self.add_related(&mut stanza, &room, &sender, router).await {
+                    Ok(()) => {
+                        self.send_checked(&routed, &room, occupant_session, stanza, router)
+                            .await
+                    }
+                    Err(error) => Err(error),
+                }
             }
         };
         let version = match outcome {
@@ -415,9 +426,12 @@ impl Rooms {
         &self,
         room: &BareJid,
         from: Jid,
-        stanza: Stanza,
+        mut stanza: Stanza,
         router: &Arc<Router>,
     ) -> IqResult {
+        if may_be_removal(&stanza) && RelatedStanzas::of(&stanza).is_none() {
+            Box::pin(self.add_related(&mut stanza, room, &from.bare(), router)).await?;
+        }
         result(
             self.send_request(
                 room,

@@ -30,6 +30,7 @@ pub mod operator;
 mod outage;
 mod reach;
 pub mod record;
+pub mod related;
 mod relay;
 mod remote_rooms;
 mod replica;
@@ -101,6 +102,8 @@ pub struct Rooms {
     creations: Mutex<RateLimit>,
     messages: Mutex<RateLimit>,
     archive_queries: ArchiveQueries,
+    /// One permit for the long searches of retractions.
+    deep_scans: Semaphore,
     /// The newest pages of the archives. Code that deletes archived messages must suspend them.
     pub pages: Arc<RoomPages>,
     relays: Arc<Semaphore>,
@@ -144,6 +147,7 @@ impl Rooms {
             creations: RateLimit::per(Duration::from_secs(86_400)).into(),
             messages: RateLimit::per(Duration::from_secs(1)).into(),
             archive_queries: ArchiveQueries::default(),
+            deep_scans: Semaphore::new(1),
             pages: Arc::default(),
             relays: Arc::new(Semaphore::new(MAX_RELAYED_IQS)),
             cluster_changed: Arc::default(),

@@ -25,6 +25,9 @@ use super::record::{Member, RoomRecord};
 /// earlier versions ignore it.
 pub const NO_TOMBSTONE: &str = "no-tombstone";
 
+/// The attribute of an operator's `<moderate/>` that limits it to the messages of one account.
+pub const ONLY_SENDER: &str = "sender";
+
 /// A room as the store has it. A room commits each change before it replies, so this includes all
 /// confirmed changes, whichever node owns the room.
 pub struct StoredRoom {
@@ -118,16 +121,10 @@ pub fn read_archived(saved: &StoredMessage, sees_real_jids: bool) -> Result<Stan
     Ok(stanza)
 }
 
-/// Returns whether a user has blocked the author of a message in a room's archive.
-pub fn is_blocked_by(
-    reader: &Arc<AccountInfo>,
-    saved: &StoredMessage,
-    sees_real_jids: bool,
-) -> bool {
+/// Returns whether a user has blocked the author of a stanza in a room's archive.
+pub fn is_blocked_by(reader: &Arc<AccountInfo>, archived: &Stanza, sees_real_jids: bool) -> bool {
     let blocked = BlockedAuthors::of(Some(reader.clone()), &reader.jid.jid(), sees_real_jids);
-    blocked.is_some_and(|blocked| {
-        Stanza::read(&saved.stanza).is_ok_and(|stanza| blocked.hides_stored(&stanza))
-    })
+    blocked.is_some_and(|blocked| blocked.hides_stored(archived))
 }
 
 /// Returns an account's MUC Light block list, as pairs of `room` or `user` and a JID.

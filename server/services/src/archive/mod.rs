@@ -18,6 +18,7 @@ use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use xmpp_core::{BareJid, Element, Stanza, StanzaError, date, ns};
 
 pub use queries::ArchiveQueries;
+pub use query::MAX_SEARCH_TERMS;
 pub use room_pages::{ArchiveVersion, Deletion, ReadStart, RoomPages};
 
 /// The namespace of XEP-0313 up to version 0.5, which apps written for MongooseIM use. Its queries

@@ -28,6 +28,8 @@ pub struct Entry {
     pub has_content: bool,
     /// Whether the sender has not read the earlier messages, as with an automatic reply.
     pub keeps_unread: bool,
+    /// True for a delivery receipt, which only [`Entry::of_any`] returns.
+    is_receipt: bool,
 }
 
 /// The effect of an [`Entry`].
@@ -63,7 +65,31 @@ impl Entry {
             former_id: None,
             has_content: has_content(stanza),
             keeps_unread: stanza.payload.has("keep-unread", KEEP_UNREAD),
+            is_receipt: false,
         })
+    }
+
+    /// Like [`Entry::of`], but any other stanza counts as a message without content. An app's own
+    /// payload is not shown, but can be retracted.
+    pub fn of_any(id: MessageId, time: Millis, stanza: &Stanza, author: Author) -> Entry {
+        let kind = EntryKind::of(stanza);
+        let confirms = |namespace| stanza.payload.has("received", namespace);
+        Entry {
+            id,
+            time,
+            author,
+            is_receipt: kind.is_none() && (confirms(ns::RECEIPTS) || confirms(ns::CHAT_MARKERS)),
+            kind: kind.unwrap_or(EntryKind::Message),
+            sender_ids: sender_ids(stanza),
+            former_id: None,
+            has_content: has_content(stanza),
+            keeps_unread: stanza.payload.has("keep-unread", KEEP_UNREAD),
+        }
+    }
+
+    /// Returns false for a stanza that only [`Entry::of_any`] accepts.
+    pub fn is_shown(&self) -> bool {
+        self.has_content || self.kind != EntryKind::Message
     }
 
     /// Returns the ID that a correction names. The tombstone of a correction keeps it.
@@ -74,9 +100,11 @@ impl Entry {
         }
     }
 
-    /// Returns true for an original or a correction, and for their tombstones.
+    /// Returns true for an original or a correction, and for their tombstones. Some clients give other
+    /// stanzas the ID of the message that they refer to.
     pub fn is_version(&self) -> bool {
-        !matches!(self.kind, EntryKind::Reference(_)) || self.corrects().is_some()
+        let is_original = !matches!(self.kind, EntryKind::Reference(_)) && !self.is_receipt;
+        is_original || self.corrects().is_some()
     }
 
     /// Returns whether `id` is one of the sender's IDs, or the former stanza ID.
@@ -137,6 +165,11 @@ impl Author {
     /// Returns the bare JID.
     pub fn bare_str(&self) -> &str {
         self.jid.bare_str()
+    }
+
+    /// Returns true if only the occupant JID is known.
+    pub fn is_occupant(&self) -> bool {
+        self.is_occupant
     }
 
     /// Returns whether both are the same person (XEP-0424 section 5).

@@ -10,6 +10,7 @@ pub const MESSAGE: Category = Category {
     module: Some("mod_mam_pm"),
     errors: &[],
     operations: &[
+        Operation::command("message/list").user_as("archive"),
         Operation::command("stanza/sendMessage")
             .named("send")
             .user_as("from"),

@@ -124,6 +124,7 @@ impl Conversation {
             archive: archive.bare_str().to_owned(),
             id,
             with,
+            sender: None,
         }
     }
 }

@@ -1,13 +1,13 @@
 //! `message edit`: sends a correction (XEP-0308) in the name of a message's author.
 
 use meerkat_modules::muc::author::Author;
-use meerkat_services::conversation::reference::{CORRECTION, is_retraction, is_tombstone};
+use meerkat_services::conversation::reference::{CORRECTION, is_retraction};
 use meerkat_services::conversation::{Attachment, MessageContent};
 use serde::{Deserialize, Serialize};
 use xmpp_core::{ChildRef, Element, Stanza, ns};
 
 use super::MessageAddress;
-use super::archive::{Archive, MessageHistory};
+use super::archive::{Archive, MessageHistory, recipient_of};
 use crate::commands::muc::posting::Poster;
 use crate::commands::shared::message_id;
 use crate::commands::shared::outgoing::SendAs;
@@ -62,7 +62,7 @@ pub(super) async fn edit(
         );
         return Err(Refusal::new(Code::NotAllowed, why));
     }
-    let to = original.recipient(admin);
+    let to = recipient_of(admin, original);
     stanza::check_recipient(admin, &original.sender, &to).await?;
     correction.to = Some(to);
     let correction = stanza::validated(&correction, admin)?;
@@ -82,7 +82,7 @@ fn correction(message: &MessageHistory, body: &str) -> Result<Stanza, Refusal> {
     let is_encrypted =
         |child: ChildRef| matches!(child.name, "encrypted" | "encryption" | "openpgp");
     let obstacle = match message.client_id() {
-        _ if is_tombstone(&message.original.stanza) => "was removed",
+        _ if message.is_removed() => "was removed",
         _ if stanza.payload.children().any(is_encrypted) => "is encrypted",
         _ if is_empty || is_retraction(&stanza) => "has no text",
         None => "has no `id` to which a correction could refer",

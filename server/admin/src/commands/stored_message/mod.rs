@@ -1,25 +1,28 @@
-//! `meerkatctl message ...`: reads, edits and removes one message of an account's or a room's MAM
+//! `meerkatctl message ...`: lists, edits and removes the messages of an account's or a room's MAM
 //! archive.
 
 mod archive;
 mod conversation;
 mod edit;
+mod list;
 mod react;
 mod remove;
+mod remove_by_author;
 
 use std::fmt;
 
 use meerkat_modules::muc::operator;
 use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
-use xmpp_core::{Jid, ns};
+use xmpp_core::{BareJid, Jid, ns};
 
-use self::archive::{Archive, Version};
+use self::archive::{Archive, StoredEntry};
 pub(crate) use self::conversation::Conversation;
+use super::shared::args;
 use super::shared::text::one_line;
 use super::stanza;
 use crate::rule::Effect::{Change, ReadPrivate};
-use crate::rule::Target::{Account, Recorded};
+use crate::rule::Target::{Account, Recorded, Scope};
 use crate::rule::{Rule, Target};
 use crate::{Admin, Dispatcher, Refusal};
 
@@ -28,6 +31,8 @@ use crate::{Admin, Dispatcher, Refusal};
 #[serde(rename_all = "camelCase")]
 #[command(rename_all = "camelCase")]
 pub enum MessageCommand {
+    /// Print a page of a chat or a room, with edits, removals and reactions applied
+    List(list::ListMessages),
     /// Print a message, with its current text
     Get(MessageAddress),
     /// Replace a message's text, in its author's name
@@ -50,11 +55,24 @@ pub enum MessageCommand {
         #[arg(long)]
         reason: Option<String>,
     },
+    /// Remove all messages of one author from a room or a domain, and print the progress
+    RemoveByAuthor(remove_by_author::RemoveByAuthor),
 }
 
-const TARGETS: &[Target] = &[Account("archive"), Recorded("id"), Recorded("with")];
+const TARGETS: &[Target] = &[
+    Account("archive"),
+    Recorded("id"),
+    Recorded("with"),
+    Recorded("sender"),
+];
 
 pub(super) const RULES: &[Rule] = &[
+    Rule::manage(
+        "message/list",
+        ReadPrivate,
+        &[Account("archive"), Recorded("with")],
+    )
+    .for_user_as_client(),
     Rule::manage("message/get", ReadPrivate, TARGETS),
     Rule::manage("message/edit", Change, TARGETS).saves_key_with_message(),
     // It has only the user's own rights, so the room may be in another domain.
@@ -66,6 +84,13 @@ pub(super) const RULES: &[Rule] = &[
     .for_own_account()
     .saves_key_with_message(),
     Rule::manage("message/remove", Change, TARGETS),
+    Rule::manage(
+        "message/removeByAuthor",
+        Change,
+        &[Scope("room"), Scope("domain"), Recorded("author")],
+    )
+    .stream()
+    .ignores_key(),
 ];
 
 /// The arguments that name a message.
@@ -77,9 +102,24 @@ pub struct MessageAddress {
     /// The message's stanza ID in that archive, or the `id` that its sender gave it
     #[arg(long)]
     id: String,
-    /// The other party of the chat, or the sender in the room; it narrows the search for an `id`
+    /// Only a message of the chat with this JID, or in a room only one from this sender
     #[arg(long, value_name = "JID")]
     with: Option<String>,
+    /// Only a message that this account has sent
+    #[arg(long, value_name = "JID")]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    sender: Option<String>,
+}
+
+impl MessageAddress {
+    /// Returns `with` and `sender`.
+    fn parties(&self) -> Result<(Option<BareJid>, Option<BareJid>), Refusal> {
+        let parse = |text: &Option<String>| {
+            let jid = text.as_deref().map(args::address).transpose();
+            jid.map(|jid| jid.as_ref().map(Jid::bare))
+        };
+        Ok((parse(&self.with)?, parse(&self.sender)?))
+    }
 }
 
 /// A message in a MAM archive.
@@ -124,6 +164,10 @@ impl fmt::Display for MessageDetails {
 impl MessageCommand {
     pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
         match self {
+            Self::List(arguments) => to.single(|admin| list::list(admin, arguments)),
+            Self::RemoveByAuthor(arguments) => {
+                to.list(|admin, items| remove_by_author::remove(admin, arguments, items))
+            }
             Self::Get(message) => to.single(|admin| get(admin, message)),
             Self::Edit { message, body } => to.single(|admin| edit::edit(admin, message, body)),
             Self::React(arguments) => to.single(|admin| react::react(admin, arguments)),
@@ -138,7 +182,7 @@ async fn get(admin: &Admin, address: MessageAddress) -> Result<MessageDetails, R
     let archive = Archive::open(admin, &address.archive).await?;
     let message = archive.find(&address).await?;
     let original = &message.original;
-    let text = |version: &Version| version.stanza.payload.text_of("body", ns::CLIENT);
+    let text = |version: &StoredEntry| version.stanza.payload.text_of("body", ns::CLIENT);
     let address = |jid: &Option<Jid>| {
         jid.as_ref()
             .map_or(archive.jid.as_str(), Jid::as_str)
@@ -162,8 +206,11 @@ async fn get(admin: &Admin, address: MessageAddress) -> Result<MessageDetails, R
             .as_str()
             .unwrap_or("normal")
             .to_owned(),
-        body: text(message.latest()),
-        earlier_bodies: earlier.filter_map(text).collect(),
+        body: text(message.latest()).filter(|_| !message.is_removed()),
+        earlier_bodies: earlier
+            .filter(|_| !message.is_removed())
+            .filter_map(text)
+            .collect(),
         timestamp: format_utc(original.saved.time),
         stanza: stanza::xml(published.as_ref().unwrap_or(&original.stanza)),
         edited: !message.corrections.is_empty(),

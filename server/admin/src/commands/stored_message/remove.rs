@@ -3,16 +3,16 @@
 
 use std::collections::BTreeMap;
 
-use meerkat_modules::tombstone_payload;
+use meerkat_modules::muc::operator::ONLY_SENDER;
+use meerkat_modules::muc::related::RelatedStanzas;
 use meerkat_router::removal::Removal;
-use meerkat_services::conversation::reference::is_tombstone;
-use meerkat_storage::Write;
+use meerkat_services::conversation::{erase, tombstone_payload};
 use serde::{Deserialize, Serialize};
 use xmpp_core::date::{format_utc, parse_utc};
 use xmpp_core::{BareJid, Element, ErrorType, Stanza, StanzaError, Type, ns};
 
 use super::MessageAddress;
-use super::archive::{Archive, MessageHistory, Version};
+use super::archive::{Archive, MessageHistory, StoredEntry, recipient_of};
 use crate::commands::muc::target::Target;
 use crate::commands::shared::message_id;
 use crate::commands::shared::outgoing::{self, SendAs};
@@ -55,7 +55,19 @@ pub(super) async fn remove(
     let message = match (archive.find(&address).await, archive.room()) {
         // A room without an archive still has its recent messages.
         (Err(refusal), Some(room)) if matches!(refusal.code, Code::NotFound | Code::Disabled) => {
-            return match moderate(&room, &address.id, reason).await {
+            let (with, sender) = address.parties()?;
+            let is_possible = with.is_none() || sender.is_none() || with == sender;
+            // The room of an earlier release would not check the sender.
+            let is_archived = match archive.source().position_of(&address.id).await? {
+                Some(position) => archive.source().at(position).await?.is_some(),
+                None => false,
+            };
+            if !is_possible || (is_archived && refusal.code == Code::NotFound) {
+                return Err(refusal);
+            }
+            let request = moderation(&address.id, reason)
+                .attr_opt(ONLY_SENDER, sender.or(with).as_ref().map(BareJid::as_str));
+            return match moderate(&room, request).await {
                 Err(missing) if missing.code == Code::NotFound => Err(refusal),
                 moderated => moderated.map(|()| result),
             };
@@ -70,14 +82,15 @@ pub(super) async fn remove(
     if let Some(room) = archive.room() {
         // Converse knows an edited message only by the ID of its latest correction, and other clients
         // show a correction as a message. The original comes last, and marks the removal as complete.
-        for (age, correction) in message.corrections.iter().rev().enumerate() {
-            // The room's own search for corrections is shorter, so it may have left some.
-            let current = archive.read(correction.saved.id).await?;
-            if current.is_some_and(|it| age < ANNOUNCED_CORRECTIONS || !is_tombstone(&it.stanza)) {
-                moderate(&room, &archive.stanza_id(correction), reason).await?;
-            }
+        for correction in message.corrections.iter().rev().take(ANNOUNCED_CORRECTIONS) {
+            let related = RelatedStanzas::only(correction.entry.id).to_element();
+            moderate(
+                &room,
+                moderation(&archive.stanza_id(correction), reason).child(related),
+            )
+            .await?;
         }
-        moderate(&room, &result.stanza_id, reason).await?;
+        moderate(&room, moderation(&result.stanza_id, reason)).await?;
     } else if let Some(error) = Box::pin(retract(&archive, &message, reason)).await? {
         result.notified = false;
         let cause = error.text.as_deref().unwrap_or(error.condition.as_str());
@@ -88,7 +101,7 @@ pub(super) async fn remove(
 
 /// Returns whether the message has only tombstones, and its removal was announced.
 async fn is_removed(archive: &Archive<'_>, message: &MessageHistory) -> Result<bool, Refusal> {
-    if !message.is_removed() {
+    if !message.is_erased() {
         return Ok(false);
     }
     let stamp =
@@ -99,12 +112,15 @@ async fn is_removed(archive: &Archive<'_>, message: &MessageHistory) -> Result<b
         .await
 }
 
-/// XEP-0425 section 3.
-async fn moderate(room: &Target<'_>, stanza_id: &str, reason: Option<&str>) -> Result<(), Refusal> {
-    let request = Element::new("moderate", ns::MODERATION)
+/// Returns the request that removes a room's message (XEP-0425 section 3).
+pub(super) fn moderation(stanza_id: &str, reason: Option<&str>) -> Element {
+    Element::new("moderate", ns::MODERATION)
         .attr("id", stanza_id)
         .child(Element::new("retract", ns::RETRACTION))
-        .children(reason.map(|reason| Element::new("reason", ns::MODERATION).text(reason)));
+        .children(reason.map(|reason| Element::new("reason", ns::MODERATION).text(reason)))
+}
+
+pub(super) async fn moderate(room: &Target<'_>, request: Element) -> Result<(), Refusal> {
     let iq = Stanza::iq(Type::Set, "operator").with_child(&request);
     room.request(None, iq).await.map(drop)
 }
@@ -121,8 +137,29 @@ async fn retract(
     if router.is_served(original.sender.domain()) {
         admin.check_may_act_for(&original.sender.bare())?;
     }
-    let retraction = stanza::validated(&retraction(archive, message, reason), admin)?;
-    write_tombstones(archive, message, &retraction).await?;
+    let retraction = retraction(archive, message, reason)?;
+    let mut copies = vec![];
+    if let Some(other) = archive
+        .other_party(archive.source().peer_of(original))
+        .await?
+        && let Some(copy) = other.copy_of(original).await?
+    {
+        copies.push(other.history_of(copy, &other.source()).await?);
+    }
+    let versions = copies
+        .iter()
+        .chain([message])
+        .flat_map(MessageHistory::versions);
+    write_tombstones(admin, versions.cloned().collect(), &retraction).await?;
+    notify(admin, original, retraction).await
+}
+
+/// Sends a retraction in the name of a message's author. Returns the error if the recipient rejects it.
+pub(super) async fn notify(
+    admin: &Admin,
+    original: &StoredEntry,
+    retraction: Stanza,
+) -> Result<Option<StanzaError>, Refusal> {
     let author = current_author(admin, original).await?;
     let sent = outgoing::send(admin, retraction, SendAs::RemovedAuthor(author.as_ref())).await;
     match sent.map_err(StanzaError::from) {
@@ -131,7 +168,11 @@ async fn retract(
     }
 }
 
-fn retraction(archive: &Archive<'_>, message: &MessageHistory, reason: Option<&str>) -> Stanza {
+pub(super) fn retraction(
+    archive: &Archive<'_>,
+    message: &MessageHistory,
+    reason: Option<&str>,
+) -> Result<Stanza, Refusal> {
     let (admin, original) = (archive.admin, &message.original);
     let target = message
         .client_id()
@@ -143,77 +184,47 @@ fn retraction(archive: &Archive<'_>, message: &MessageHistory, reason: Option<&s
     let mut retraction = Stanza::message(Type::Chat)
         .with_id(&message_id::generate(admin))
         .with_from(original.sender.clone())
-        .with_to(original.recipient(admin));
+        .with_to(recipient_of(admin, original));
     retraction.payload = tombstone_payload(&original.stanza, false);
     (retraction.payload).retain(|child| matches!(child.ns, ns::MUC_USER | ns::OCCUPANT_ID));
-    retraction
+    let retraction = retraction
         .with_child(&Element::new("retract", ns::RETRACTION).attr("id", target))
         .with_child(&Element::new("fallback", FALLBACK).attr("for", ns::RETRACTION))
         .with_child(&Element::new("body", ns::CLIENT).text(&text))
-        .with_child(&Element::new("store", ns::HINTS))
+        .with_child(&Element::new("store", ns::HINTS));
+    stanza::validated(&retraction, admin)
 }
 
-/// Replaces all versions in both parties' archives. Unlike a client's retraction, this needs neither
-/// a unique `id`, nor an author that exists and is not blocked.
-async fn write_tombstones(
-    archive: &Archive<'_>,
-    message: &MessageHistory,
+/// Replaces the versions that either party stores. Unlike a client's retraction, this needs neither a
+/// unique `id`, nor an author that exists and is not blocked.
+pub(super) async fn write_tombstones(
+    admin: &Admin,
+    copies: Vec<StoredEntry>,
     retraction: &Stanza,
 ) -> Result<(), Refusal> {
-    let router = &archive.admin.node.router;
-    let peer = archive.peer_of(&message.original);
-    let is_other_account = peer != archive.jid && router.is_served(peer.domain());
-    let mut peers_copy = None;
-    if is_other_account && let Some(account) = router.store().account(&peer).await? {
-        let other = Archive {
-            jid: peer,
-            number: account.number,
-            ..*archive
-        };
-        peers_copy = other
-            .copy_of(&message.original)
-            .await?
-            .zip(Some(other.number));
-    }
-    let mut copies = vec![(message, archive.number)];
-    if let Some((copy, owner)) = &peers_copy {
-        copies.push((copy, *owner));
-    }
-    let mut versions = BTreeMap::new();
-    for (copy, owner) in copies {
-        for version in copy.versions().filter(|it| !is_tombstone(&it.stanza)) {
-            let entry = versions.entry(version.saved.id);
-            entry.or_insert((&version.stanza, Vec::new())).1.push(owner);
-        }
+    let router = &admin.node.router;
+    let mut versions = BTreeMap::<_, StoredEntry>::new();
+    for copy in copies {
+        let owners = copy.owners.clone();
+        let known = &mut versions.entry(copy.entry.id).or_insert(copy).owners;
+        known.extend(owners);
+        known.sort_unstable();
+        known.dedup();
     }
     let retracted = Element::new("retracted", ns::RETRACTION)
         .attr_opt("id", retraction.id.as_deref())
         .attr("stamp", format_utc(router.now()));
-    let mut removal = Removal::new(message.original.sender.bare(), &retracted, router);
-    for (id, (stanza, owners)) in versions {
-        removal.add_version(id, stanza);
-        let payload = tombstone_payload(stanza, router.stanza_ids().is_imported(id));
-        let tombstone = Stanza {
-            payload: payload.with(&retracted),
-            ..stanza.clone()
-        };
-        let tombstone = stanza::xml(&tombstone).into();
-        router
-            .store()
-            .write(Write::Retract {
-                id,
-                tombstone,
-                owners,
-            })
-            .await?;
+    let author = retraction.from.as_ref().map(xmpp_core::Jid::bare);
+    if let Some(author) = author {
+        let removal = Removal::new(author, &retracted, router);
+        erase(&versions, &retracted, removal, router).await?;
     }
-    router.recall(removal).await;
     Ok(())
 }
 
 /// Returns the local account that sent a message, unless it was deleted. A new account with its name
 /// must not learn of the conversation.
-async fn current_author(admin: &Admin, message: &Version) -> Result<Option<BareJid>, Refusal> {
+async fn current_author(admin: &Admin, message: &StoredEntry) -> Result<Option<BareJid>, Refusal> {
     let (router, jid) = (&admin.node.router, message.sender.bare());
     let is_imported = router.stanza_ids().is_imported(message.saved.id);
     let account = router.store().account(&jid).await?;

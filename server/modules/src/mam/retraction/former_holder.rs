@@ -6,11 +6,10 @@ use std::num::NonZeroUsize;
 use lru::LruCache;
 use meerkat_base::time::Millis;
 use meerkat_router::account_cache::AccountInfo;
+use meerkat_services::conversation::StoredEntry;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{AccountNumber, RemoteJidHash, Store, StoreError};
 use parking_lot::Mutex;
-
-use super::search::Candidate;
 
 /// Number of conversations that are remembered to have no messages of a former holder.
 const CONVERSATIONS: NonZeroUsize = NonZeroUsize::new(16_384).expect("not zero");
@@ -58,12 +57,12 @@ impl FormerHolders {
 
 /// Returns whether a former holder of the sender's name sent one of these messages.
 pub async fn sent_any(
-    versions: &[&Candidate],
+    versions: &[&StoredEntry],
     sender: &AccountInfo,
     recipient: &AccountInfo,
     store: &dyn Store,
 ) -> Result<bool, StoreError> {
-    let is_in_own_archive = |version: &&Candidate| version.owners.contains(&sender.number);
+    let is_in_own_archive = |version: &&StoredEntry| version.owners.contains(&sender.number);
     if versions.iter().all(is_in_own_archive) {
         return Ok(false);
     }
@@ -72,7 +71,7 @@ pub async fn sent_any(
     };
     let mut older = versions
         .iter()
-        .filter(|version| version.time < created)
+        .filter(|version| version.entry.time < created)
         .peekable();
     // Only an import puts a message into the archive of a younger account. The recipient then has
     // a separate copy of it.

@@ -8,8 +8,8 @@
 //! refused.
 
 mod former_holder;
-mod search;
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -21,14 +21,15 @@ use meerkat_router::hooks::{MaybeReady, OnReceived, OnSent, RoutedStanza, Verdic
 use meerkat_router::removal::Removal;
 use meerkat_router::{Router, retry_later_error};
 use meerkat_services::conversation::reference::{Reference, is_retraction, may_be_edit};
-use meerkat_storage::{StoreError, Write};
+use meerkat_services::conversation::{
+    Author, MessageSource, ScanBudget, SourceKind, StoredEntry, VersionSearch, erase,
+};
+use meerkat_storage::{MessageId, RemoteJidHash, StoreError};
 use tokio::sync::Semaphore;
 use tokio::time::{sleep, timeout};
 use xmpp_core::{Element, Kind, StanzaError, Type, date, ns};
 
 use former_holder::FormerHolders;
-pub use search::tombstone_payload;
-use search::{Candidate, MessagePlace, Search};
 
 pub const TOMBSTONES: &str = "urn:xmpp:message-retract:1#tombstone";
 
@@ -163,16 +164,24 @@ impl Retractions {
             return Ok(Verdict::Pass);
         }
         until_in_order(routed).await?;
-        let mut places = Vec::new();
-        if let Some(sender) = &routed.sender_account {
-            places.push(MessagePlace::Archive(sender.number, to));
-        }
-        if let Some(recipient) = &recipient {
-            places.push(MessagePlace::Archive(recipient.number, from.bare()));
-            places.push(MessagePlace::OfflineQueue(recipient.number));
-        }
-        let search = Search::new(edit, from.bare(), target.clone(), &self.deep_search, router);
-        let versions = search.find_versions(&places).await?;
+        let sender = routed.sender_account.as_deref();
+        let places = [
+            (sender, SourceKind::Account, &to),
+            (recipient.as_deref(), SourceKind::Account, &from.bare()),
+            (recipient.as_deref(), SourceKind::OfflineQueue, &from.bare()),
+        ];
+        let sources = places.into_iter().filter_map(|(account, kind, peer)| {
+            Some(MessageSource {
+                router,
+                owner: &account?.jid,
+                number: account?.number,
+                kind,
+                with: Some(RemoteJidHash::of(peer)),
+            })
+        });
+        let author = Author::in_chat(from, edit, router.is_served(from.domain()));
+        let sources: Vec<_> = sources.collect();
+        let versions = self.find_versions(&sources, &author, &target).await?;
         if let Some((sender, recipient)) = checked
             && former_holder::sent_any(&Vec::from_iter(versions.values()), sender, recipient, store)
                 .await?
@@ -188,27 +197,41 @@ impl Retractions {
             .attr("stamp", date::format_utc(routed.time));
         let mut removal = Removal::new(from.bare(), &retracted, router);
         removal.add_unsaved(edit, &target);
-        for (
-            id,
-            Candidate {
-                remainder, owners, ..
-            },
-        ) in versions
-        {
-            let Some(remainder) = remainder else { continue };
-            removal.add_version(id, &remainder);
-            let mut bytes = Vec::new();
-            remainder.with_child(&retracted).write(&mut bytes);
-            store
-                .write(Write::Retract {
-                    id,
-                    tombstone: bytes.into(),
-                    owners,
-                })
-                .await?;
-        }
-        router.recall(removal).await;
+        erase(&versions, &retracted, removal, router).await?;
         Ok(Verdict::Pass)
+    }
+
+    /// Returns the original and all of its corrections.
+    async fn find_versions<'a>(
+        &'a self,
+        sources: &[MessageSource<'a>],
+        author: &Author,
+        id: &str,
+    ) -> Result<BTreeMap<MessageId, StoredEntry>, StoreError> {
+        let mut budget = ScanBudget::deep(&self.deep_search);
+        let mut versions = BTreeMap::new();
+        let mut places = vec![sources];
+        let mut is_first = true;
+        while let Some(places_at_once) = places.pop() {
+            let mut search = VersionSearch {
+                sources: places_at_once,
+                budget: &mut budget,
+            };
+            let Some(version) = search.find(author, id, None).await? else {
+                continue;
+            };
+            let history = search.history(version).await?;
+            // An import stores a separate copy in each place, and a search finds only one original.
+            let position = history.original.entry.id;
+            let is_imported = |it: &MessageSource| it.router.stanza_ids().is_imported(position);
+            if std::mem::take(&mut is_first) && sources.iter().any(is_imported) {
+                places.extend(sources.chunks(1));
+            }
+            for version in std::iter::once(history.original).chain(history.corrections) {
+                versions.entry(version.entry.id).or_insert(version);
+            }
+        }
+        Ok(versions)
     }
 }
 

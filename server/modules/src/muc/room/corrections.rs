@@ -1,28 +1,22 @@
-//! The versions of a corrected message (XEP-0308), which a retraction removes together.
-//!
-//! A correction names the ID that the sender gave to the original or, with some clients, to the
-//! previous correction. The archive has no index of these IDs, so the sender's messages before and
-//! after the retracted one are read.
+//! The versions of a corrected message (XEP-0308), which a retraction removes together. They are among
+//! the stanzas that `muc/related.rs` has found, those archived since, and those in memory.
 
 use std::collections::BTreeMap;
 
-use ahash::HashSet;
+use meerkat_router::StanzaIds;
 use meerkat_services::conversation::reference::{CORRECTION, KEEP_UNREAD};
+use meerkat_services::conversation::{Author, Entry, ScanBudget, Timeline};
+use meerkat_storage::StoreError;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
-use meerkat_storage::{MessageId, RemoteJidHash};
 use xmpp_core::{BareJid, Element, StanzaError, ns};
 
 use super::{Actor, Room};
 use crate::muc::authorship::account_number;
 use crate::muc::log::{Mark, Message};
+use crate::muc::related::{RelatedStanzas, archive_of};
 use crate::muc::store_unavailable;
 
-/// Number of the sender's messages read per page.
-const PAGE: usize = 200;
-/// Maximum number of pages read in each direction. The room processes no other request meanwhile.
-const PAGES: usize = 25;
-/// A longer ID does not link messages, so that the search needs little memory and a tombstone
-/// cannot carry text in an ID.
+/// A tombstone omits a longer ID, so that it cannot carry text in one.
 const ID_BYTES: usize = 256;
 /// Maximum number of accounts whose corrections are known to need no check.
 const MAX_SOLE_AUTHORS: usize = 1_024;
@@ -33,9 +27,7 @@ pub struct Version {
     pub emptied: Message,
     /// Whether the message is a tombstone, or a retraction without a fallback body.
     pub is_retraction: bool,
-    /// The IDs by which a correction may refer to this message.
-    ids: Vec<String>,
-    replaces: Option<String>,
+    entry: Entry,
 }
 
 /// Messages of one sender, in the room's order.
@@ -71,93 +63,112 @@ impl Room {
             self.sole_authors.insert(number);
             return Ok(());
         }
-        match self.find_own(&sender, id).await? {
+        let related = self.search_recent(id, Some(&sender)).await?;
+        match self.find_own(&sender, id, &related).await? {
             Some(original) => self.check_author(actor, &original, "correct").await,
             None => Ok(()),
         }
     }
 
-    /// Returns the message, its original and all corrections by the same account, oldest first.
-    pub(super) async fn versions_of(&self, message: Message) -> Result<Vec<Version>, StanzaError> {
-        let mark = message.mark;
-        let sender = message.sender.bare();
-        let occupant = (!message.has_real_sender()).then(|| message.sender.clone());
-        let authorship = self.authorship(&sender).await?;
-        let is_current = authorship.covers(&message);
-        let mut candidates = self.candidates_in_memory(&sender);
-        candidates.insert(mark, Version::of(message));
-        let sender_filter = ArchiveFilter {
-            with: Some(RemoteJidHash::of(&sender)),
-            ..ArchiveFilter::default()
-        };
-        let mut earlier = ArchiveFilter {
-            before: Some(MessageId(mark.saved.0 + 1)),
-            ..sender_filter.clone()
-        };
-        for _ in 0..PAGES {
-            if oldest_version(&candidates, mark).1
-                || !self
-                    .read_candidates(&mut earlier, PageEnd::Newest, &mut candidates)
-                    .await?
-            {
-                break;
-            }
-        }
-        let mut later = ArchiveFilter {
-            after: Some(mark.saved),
-            ..sender_filter
-        };
-        for _ in 0..PAGES {
-            if self.log.newest().saved <= mark.saved
-                || !self
-                    .read_candidates(&mut later, PageEnd::Oldest, &mut candidates)
-                    .await?
-            {
-                break;
-            }
-        }
-        candidates.retain(|position, version| {
-            *position == mark || authorship.covers(&version.emptied) == is_current
-        });
-        // All unknown senders have the room's bare JID, so only the nick distinguishes them.
-        if let Some(occupant) = occupant {
-            candidates.retain(|_, version| version.emptied.sender == occupant);
-        }
-        Ok(linked_versions(candidates, mark))
+    /// Searches in the room's own task, for a request that has no result of a search.
+    pub(super) async fn search_recent(
+        &self,
+        id: &str,
+        author: Option<&BareJid>,
+    ) -> Result<RelatedStanzas, StanzaError> {
+        let archive = archive_of(&self.jid, self.number(), &self.router);
+        let found = RelatedStanzas::find(archive, id, author, ScanBudget::recent()).await;
+        found.map_err(store_unavailable)
     }
 
-    /// Returns the account's latest message with this ID, origin ID or stanza ID, without its
+    /// Returns the message, its original and all corrections by the same account, oldest first.
+    pub(super) async fn versions_of(
+        &self,
+        message: Message,
+        related: &RelatedStanzas,
+    ) -> Result<Vec<Version>, StanzaError> {
+        let (mark, sender) = (message.mark, message.sender.bare());
+        let authorship = self.authorship(&sender).await?;
+        let is_current = authorship.covers(&message);
+        let candidates = self.candidates(&sender, related).await;
+        let mut candidates = candidates.map_err(store_unavailable)?;
+        candidates.retain(|_, version| authorship.covers(&version.emptied) == is_current);
+        candidates.insert(mark, self.version_of(message));
+        let timeline = self.timeline(&candidates);
+        let found = timeline.message_at(mark.id());
+        let versions = found.iter().flat_map(|message| message.versions());
+        let mut ids: Vec<_> = versions.map(|entry| entry.id).chain([mark.id()]).collect();
+        ids.sort_unstable();
+        drop(timeline);
+        candidates.retain(|mark, _| ids.binary_search(&mark.id()).is_ok());
+        Ok(candidates.into_values().collect())
+    }
+
+    /// Returns the original of the account's latest message with this ID or origin ID, without its
     /// content.
     pub(super) async fn find_own(
         &self,
         sender: &BareJid,
         id: &str,
+        related: &RelatedStanzas,
     ) -> Result<Option<Message>, StanzaError> {
-        let mut candidates = self.candidates_in_memory(sender);
-        let is_named = |version: &Version| version.ids.iter().any(|own| own == id);
-        let mut filter = ArchiveFilter {
-            with: Some(RemoteJidHash::of(sender)),
-            ..ArchiveFilter::default()
+        let candidates = self.candidates(sender, related).await;
+        let candidates = candidates.map_err(store_unavailable)?;
+        let author = Author::account(sender);
+        let original = {
+            let timeline = self.timeline(&candidates);
+            let by_stanza_id = || {
+                let mut all = candidates.values().map(|version| &version.entry);
+                timeline.message_at(all.find(|it| it.former_id.as_deref() == Some(id))?.id)
+            };
+            let found = timeline.message_named(&author, id).or_else(by_stanza_id);
+            found.map(|message| message.original.id)
         };
-        for _ in 0..PAGES {
-            if candidates.values().any(is_named)
-                || !self
-                    .read_candidates(&mut filter, PageEnd::Newest, &mut candidates)
-                    .await?
-            {
-                break;
-            }
-        }
-        let found = candidates.into_values().rfind(is_named);
-        Ok(found
-            .filter(|found| !found.is_retraction)
-            .map(|found| found.emptied))
+        let mut versions = candidates.into_values();
+        Ok(versions
+            .find(|it| Some(it.entry.id) == original)
+            .map(|it| it.emptied))
     }
 
-    fn candidates_in_memory(&self, sender: &BareJid) -> Candidates {
-        self.messages_in_memory(sender)
-            .map(|message| (message.mark, Version::of(message.clone())))
-            .collect()
+    async fn candidates(
+        &self,
+        sender: &BareJid,
+        related: &RelatedStanzas,
+    ) -> Result<Candidates, StoreError> {
+        let mut candidates = Candidates::new();
+        let mut add = |message: Option<Message>| {
+            let own = message.filter(|it| it.sender.bare_str() == sender.as_str());
+            candidates.extend(own.map(|message| (message.mark, self.version_of(message))));
+        };
+        let (number, router) = (self.number(), &self.router);
+        let archive = archive_of(&self.jid, number, router).with(sender);
+        for positions in related.positions.chunks(ArchiveFilter::MAX_IDS) {
+            for saved in archive.read(positions).await? {
+                add(Message::read(&saved, number, router));
+            }
+        }
+        // The log has every message after its floor.
+        if related.through < self.log.floor.saved {
+            let filter = ArchiveFilter {
+                after: Some(related.through),
+                ..ArchiveFilter::default()
+            };
+            let mut scan = archive.scan(filter, PageEnd::Newest);
+            let mut budget = ScanBudget::recent();
+            while let Some(saved) = scan.next_within(&mut budget).await? {
+                add(Message::read(&saved, number, router));
+            }
+        }
+        for message in self.messages_in_memory(sender) {
+            add(Some(message.clone()));
+        }
+        Ok(candidates)
+    }
+
+    fn timeline<'a>(&self, candidates: &'a Candidates) -> Timeline<'a> {
+        let entries = candidates.values().map(|version| &version.entry);
+        let decode = |id: &str| self.router.stanza_ids().decode(self.number(), id);
+        Timeline::of(entries.filter(|it| it.is_version()), |_| true, decode)
     }
 
     fn messages_in_memory(&self, sender: &BareJid) -> impl Iterator<Item = &Message> {
@@ -167,100 +178,26 @@ impl Room {
             .filter(|message| message.sender.bare_str() == sender.as_str())
     }
 
-    /// Reads one page and moves the filter past it. Returns whether there may be more.
-    async fn read_candidates(
-        &self,
-        filter: &mut ArchiveFilter,
-        end: PageEnd,
-        candidates: &mut Candidates,
-    ) -> Result<bool, StanzaError> {
-        let page = self
-            .router
-            .store()
-            .archived(self.number(), filter, end, PAGE)
-            .await
-            .map_err(store_unavailable)?;
-        match end {
-            PageEnd::Newest => filter.before = page.first().map(|saved| saved.id),
-            PageEnd::Oldest => filter.after = page.last().map(|saved| saved.id),
-        }
-        let messages = page
-            .iter()
-            .filter_map(|saved| Message::read(saved, self.number(), &self.router));
-        candidates.extend(messages.map(|message| (message.mark, Version::of(message))));
-        Ok(page.len() == PAGE)
-    }
-}
-
-impl Version {
-    fn of(mut message: Message) -> Version {
+    fn version_of(&self, mut message: Message) -> Version {
+        let from = message.stanza.from.as_ref().unwrap_or(&message.sender);
+        let author = Author::in_room(from, &message.sender);
+        let mut entry = Entry::of_any(message.mark.id(), message.time, &message.stanza, author);
+        entry.former_id = StanzaIds::find(&message.stanza, &self.jid);
         let payload = &mut message.stanza.payload;
         let is_retraction = payload.has_ns(ns::RETRACTION) && !payload.has("body", ns::CLIENT);
-        let usable = |id: Option<&str>| id.filter(|id| id.len() <= ID_BYTES).map(str::to_owned);
-        let id_in =
-            |name, namespace| usable(payload.attribute_of(name, namespace, "id").as_deref());
-        let origin = id_in("origin-id", ns::STANZA_ID);
-        let replaces = id_in("replace", CORRECTION);
-        let ids = [
-            usable(message.stanza.id.as_deref()),
-            origin.clone(),
-            id_in("stanza-id", ns::STANZA_ID),
-        ];
-        let keeps_unread = payload.has("keep-unread", KEEP_UNREAD);
+        let links = [("origin-id", ns::STANZA_ID), ("replace", CORRECTION)].map(|(name, of)| {
+            let id = payload.attribute_of(name, of, "id");
+            Some(Element::new(name, of).attr("id", id.filter(|id| id.len() <= ID_BYTES)?))
+        });
         payload.retain(|child| child.ns == ns::OCCUPANT_ID);
-        if keeps_unread {
+        if entry.keeps_unread {
             payload.push(&Element::new("keep-unread", KEEP_UNREAD));
         }
-        for (name, namespace, id) in [
-            ("origin-id", ns::STANZA_ID, &origin),
-            ("replace", CORRECTION, &replaces),
-        ] {
-            if let Some(id) = id {
-                payload.push(&Element::new(name, namespace).attr("id", id));
-            }
-        }
+        links.iter().flatten().for_each(|link| payload.push(link));
         Version {
             emptied: message,
             is_retraction,
-            ids: ids.into_iter().flatten().collect(),
-            replaces,
+            entry,
         }
     }
-}
-
-/// Follows the corrections back from a message. Returns the oldest version found, and whether that
-/// is the original.
-fn oldest_version(candidates: &Candidates, mark: Mark) -> (Mark, bool) {
-    let mut oldest = mark;
-    let mut wanted = candidates.get(&mark).and_then(|own| own.replaces.as_ref());
-    for (earlier, version) in candidates.range(..mark).rev() {
-        let Some(id) = wanted else { break };
-        if version.ids.contains(id) {
-            oldest = *earlier;
-            wanted = version.replaces.as_ref();
-        } else if version.replaces.as_ref() == Some(id) {
-            oldest = *earlier;
-        }
-    }
-    (oldest, wanted.is_none())
-}
-
-/// Returns the versions linked to the message at `mark`. Some clients restart their IDs at 1 in
-/// every session, so a correction belongs to the latest message with the ID that it names.
-fn linked_versions(mut candidates: Candidates, mark: Mark) -> Vec<Version> {
-    let (oldest, _) = oldest_version(&candidates, mark);
-    let mut versions = Vec::new();
-    let mut ids = HashSet::<String>::default();
-    for (position, version) in candidates.split_off(&oldest) {
-        if position == oldest
-            || position == mark
-            || version.replaces.as_ref().is_some_and(|id| ids.contains(id))
-        {
-            ids.extend(version.ids.iter().chain(&version.replaces).cloned());
-            versions.push(version);
-        } else {
-            version.ids.iter().for_each(|id| _ = ids.remove(id));
-        }
-    }
-    versions
 }

@@ -71,7 +71,7 @@ impl Room {
                 self.destroy_light(Some(Element::new("x", DESTROY)), request)
                     .await?
             }
-            (ns::MODERATION, Type::Set) => self.moderate(actor, &query, request).await?,
+            (ns::MODERATION, Type::Set) => self.moderate(actor, stanza, &query, request).await?,
             (ns::MAM | meerkat_services::archive::MAM_1, _) => return self.open_archive(actor),
             (ns::DISCO_INFO, Type::Get) => {
                 let name = self

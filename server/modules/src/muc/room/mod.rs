@@ -306,9 +306,10 @@ impl Room {
             (ns::REGISTER, true) => self.register(actor, &query).await.map(done),
             (ns::VCARD, false) => self.vcard().await.map(Reply::Element),
             (ns::VCARD, true) => self.set_vcard(actor, &query).await.map(done),
-            (ns::MODERATION | FASTENING, true) => {
-                self.moderate(actor, &query, request).await.map(done)
-            }
+            (ns::MODERATION | FASTENING, true) => self
+                .moderate(actor, stanza, &query, request)
+                .await
+                .map(done),
             (ns::COMMANDS, true) => self.hat_command(actor, &query).await.map(Reply::Element),
             (ns::MAM | meerkat_services::archive::MAM_1, _) => self.open_archive(actor),
             (ns::PING, false) => Ok(Reply::Done),

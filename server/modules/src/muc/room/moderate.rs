@@ -11,6 +11,8 @@ use super::message::new_message;
 use super::{Actor, Room, reason_in};
 use crate::muc::author::Author;
 use crate::muc::authorship::account_number;
+use crate::muc::log::Message;
+use crate::muc::operator::ONLY_SENDER;
 use crate::muc::store_unavailable;
 use crate::muc::wire::Request;
 
@@ -21,6 +23,7 @@ impl Room {
     pub(super) async fn moderate(
         &mut self,
         actor: &Actor,
+        stanza: &Stanza,
         query: &Element,
         request: &Request,
     ) -> Result<(), StanzaError> {
@@ -42,7 +45,13 @@ impl Room {
         let missing =
             || StanzaError::item_not_found().with_text("the room has no message with that id");
         let id = query.attribute("id").ok_or_else(missing)?;
-        let original = self.find_message(id).await?.ok_or_else(missing)?;
+        let is_selected = |message: &Message| {
+            let sender = query.attribute(ONLY_SENDER).filter(|_| actor.is_operator);
+            sender.is_none_or(|sender| message.sender.bare_str() == sender)
+        };
+        let original = self.find_message(id).await?.filter(is_selected);
+        let original = original.ok_or_else(missing)?;
+        let related = self.related_to(stanza, id, None).await?;
         let text = reason_in(requested)?;
         let by = actor.occupant.as_ref().map(|own| own.address.as_str());
         let own_id = self.moderator_id(actor).await.map_err(store_unavailable)?;
@@ -68,8 +77,12 @@ impl Room {
         // MongooseIM has no moderation, so apps for MUC Light know only an author's retraction.
         let author = Author::of(&original.stanza).filter(|_| self.is_light && actor.is_operator);
         let sender = original.sender.clone();
-        self.replace_with_tombstone(original, element_named("retracted").attr("id", &id))
-            .await?;
+        self.replace_with_tombstone(
+            original,
+            &related,
+            element_named("retracted").attr("id", &id),
+        )
+        .await?;
         if let Some(author) = author {
             let retract =
                 Element::new("retract", ns::RETRACTION).attr_opt("id", query.attribute("id"));

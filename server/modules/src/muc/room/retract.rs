@@ -13,6 +13,7 @@ use xmpp_core::{BareJid, Element, Stanza, StanzaError, date, ns};
 use super::{Actor, Room};
 use crate::muc::authorship::Authorship;
 use crate::muc::log::Message;
+use crate::muc::related::RelatedStanzas;
 use crate::muc::store_unavailable;
 use crate::muc::wire::{Entry, Request};
 
@@ -30,10 +31,14 @@ impl Room {
         let retracted =
             Element::new("retracted", ns::RETRACTION).attr_opt("id", stanza.id.as_deref());
         if let Some(id) = retracted_id(stanza)?
-            && let Some(original) = self.find_retracted(actor, &id).await?
+            && let related = self
+                .related_to(stanza, &id, Some(&actor.jid.bare()))
+                .await?
+            && let Some(original) = self.find_retracted(actor, &id, &related).await?
         {
             self.check_author(actor, &original, "retract").await?;
-            self.replace_with_tombstone(original, retracted).await?;
+            self.replace_with_tombstone(original, &related, retracted)
+                .await?;
         } else if let Some(id) = retracted_id(stanza)? {
             // An unsaved message leaves the log before it leaves a hibernating session's queue.
             let mut removal = Removal::new(self.jid.clone(), &retracted, &self.router);
@@ -43,14 +48,29 @@ impl Room {
         self.post_message(message).await
     }
 
+    /// Returns the result of the search that a request brings along. A node of an earlier release
+    /// sends none.
+    pub(super) async fn related_to(
+        &self,
+        request: &Stanza,
+        id: &str,
+        author: Option<&BareJid>,
+    ) -> Result<RelatedStanzas, StanzaError> {
+        match RelatedStanzas::of(request) {
+            Some(related) => Ok(related),
+            None => self.search_recent(id, author).await,
+        }
+    }
+
     async fn find_retracted(
         &self,
         actor: &Actor,
         id: &str,
+        related: &RelatedStanzas,
     ) -> Result<Option<Message>, StanzaError> {
         match self.find_message(id).await? {
             // Some clients refer to the ID that they assigned, as in a one-to-one chat.
-            None => self.find_own(&actor.jid.bare(), id).await,
+            None => self.find_own(&actor.jid.bare(), id, related).await,
             found => Ok(found),
         }
     }
@@ -116,10 +136,11 @@ impl Room {
     pub(super) async fn replace_with_tombstone(
         &mut self,
         message: Message,
+        related: &RelatedStanzas,
         retracted: Element,
     ) -> Result<(), StanzaError> {
         let retracted = retracted.attr("stamp", date::format_utc(self.router.now()));
-        for version in self.versions_of(message).await? {
+        for version in self.versions_of(message, related).await? {
             // Never overwrite a retraction or a tombstone: an author must not replace a moderator's
             // tombstone.
             if version.is_retraction {

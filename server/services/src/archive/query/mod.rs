@@ -14,7 +14,7 @@ use super::ArchiveSource;
 /// The form field for full-text search (XEP-0431).
 const FULL_TEXT: &str = "{urn:xmpp:fulltext:0}fulltext";
 /// The maximum number of search terms in a query.
-const MAX_SEARCH_TERMS: usize = 32;
+pub const MAX_SEARCH_TERMS: usize = 32;
 
 #[derive(Debug, Default, PartialEq)]
 pub struct Query {

@@ -1,0 +1,77 @@
+//! The tombstone that replaces a removed one-to-one message (XEP-0424 section 4).
+
+use std::collections::{BTreeMap, HashSet};
+use std::sync::Arc;
+
+use meerkat_router::removal::Removal;
+use meerkat_router::{Router, StanzaIds};
+use meerkat_storage::{MessageId, StoreError, Write};
+use xmpp_core::{BareJid, Element, Jid, Payload, Stanza, ns};
+
+use super::reference::{CORRECTION, KEEP_UNREAD, is_tombstone};
+use super::source::StoredEntry;
+
+/// Replaces versions with tombstones that have the mark `retracted`. Then it recalls the copies that
+/// are on their way to clients and backends.
+pub async fn erase(
+    versions: &BTreeMap<MessageId, StoredEntry>,
+    retracted: &Element,
+    mut removal: Removal,
+    router: &Arc<Router>,
+) -> Result<(), StoreError> {
+    for (&id, version) in versions {
+        // The recall is repeated for a tombstone, because an earlier attempt may have ended before it.
+        removal.add_version(id, &version.stanza);
+        if is_tombstone(&version.stanza) {
+            continue;
+        }
+        let payload = tombstone_payload(&version.stanza, router.stanza_ids().is_imported(id));
+        let tombstone = Stanza {
+            payload: payload.with(retracted),
+            ..version.stanza.clone()
+        };
+        let mut bytes = Vec::new();
+        tombstone.write(&mut bytes);
+        let write = Write::Retract {
+            id,
+            tombstone: bytes.into(),
+            owners: version.owners.clone(),
+        };
+        router.store().write(write).await?;
+    }
+    router.recall(removal).await;
+    Ok(())
+}
+
+/// Returns the payload of a tombstone: only the elements that identify the message.
+pub fn tombstone_payload(stanza: &Stanza, is_imported: bool) -> Payload {
+    let identifying = [
+        ("origin-id", ns::STANZA_ID),
+        ("replace", CORRECTION),
+        ("occupant-id", ns::OCCUPANT_ID),
+        ("keep-unread", KEEP_UNREAD),
+    ];
+    let kept = identifying.into_iter().filter_map(|(name, namespace)| {
+        let element = stanza.payload.get(name, namespace)?;
+        Some(Element::new(name, namespace).attr_opt("id", element.attribute("id")))
+    });
+    let private = stanza
+        .payload
+        .has_ns(ns::MUC_USER)
+        .then(|| Element::new("x", ns::MUC_USER));
+    let former = is_imported
+        .then(|| former_ids(stanza))
+        .into_iter()
+        .flatten();
+    Payload::from_elements(&kept.chain(private).chain(former).collect::<Vec<_>>())
+}
+
+/// Returns the stanza IDs by either party, one of which owns the imported message.
+fn former_ids(stanza: &Stanza) -> impl Iterator<Item = Element> {
+    let parties = [&stanza.from, &stanza.to].into_iter().flatten();
+    let parties: HashSet<BareJid> = parties.map(Jid::bare).collect();
+    parties.into_iter().filter_map(|by| {
+        let element = Element::new("stanza-id", ns::STANZA_ID).attr("by", by.as_str());
+        Some(element.attr("id", StanzaIds::find(stanza, &by)?))
+    })
+}
