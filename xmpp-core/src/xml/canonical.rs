@@ -10,7 +10,7 @@ use smallvec::SmallVec;
 
 use super::scope::NamespaceId;
 use super::tokens::{Attribute, Start, Text, Token, Tokens};
-use super::{Fault, escape};
+use super::{Hazard, escape};
 use crate::stanza::Payload;
 use crate::stanza::payload::Child;
 use crate::stream_error::StreamError;
@@ -44,7 +44,7 @@ impl<'o> Canonical<'o> {
     }
 
     /// Writes all tokens up to the end of the enclosing element. If the output exceeds the limit,
-    /// this reports `Fault::Size` in `tokens`, and returns an empty payload.
+    /// this reports `Hazard::Size` in `tokens`, and returns an empty payload.
     pub fn write(mut self, tokens: &mut Tokens) -> Result<Payload, StreamError> {
         while let Some(token) = tokens.next()? {
             match token {
@@ -70,7 +70,7 @@ impl<'o> Canonical<'o> {
     /// Validates the rest of the enclosing element, so that the stream can continue after it.
     #[cold]
     fn discard(&self, tokens: &mut Tokens) -> Result<Payload, StreamError> {
-        tokens.fault = Some(Fault::Size);
+        tokens.hazard = Some(Hazard::Size);
         let mut depth = self.open.len();
         while let Some(token) = tokens.next()? {
             match token {

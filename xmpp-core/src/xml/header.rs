@@ -4,7 +4,7 @@
 use super::scope::{DECLARATIONS_MAX, Scope};
 use super::tag::{TagReader, Value};
 use super::tokens::{Token, Tokens};
-use super::{Fault, Frame, Limits};
+use super::{Frame, Hazard, Limits};
 use crate::ns;
 use crate::stream_error::{StreamCondition, StreamError};
 
@@ -71,8 +71,8 @@ pub fn read(
         return Err(StreamCondition::InvalidNamespace.into());
     }
     // The declarations apply to every stanza.
-    if let Some(fault @ Fault::Namespace) = tokens.fault {
-        return Err(fault.to_stream_error());
+    if let Some(hazard @ Hazard::Namespace) = tokens.hazard {
+        return Err(hazard.to_stream_error());
     }
     let default = tokens.scope.uri(tokens.scope.default_namespace());
     // Section 4.8.2: the content namespace may be left to each first-level element.

@@ -5,7 +5,8 @@
 //! - `read` turns the element into a frame; `header` parses the stream header.
 //! - `tokens` splits it into validated tokens, using `tag`, `scope`, `uri` and `chars`.
 //! - `canonical` serializes payloads for forwarding.
-//! - `repair` makes payloads that earlier releases accepted safe to forward.
+//! - `hazard` names the input that would break a recipient, and `repair` makes such payloads
+//!   from earlier releases safe to forward.
 //! - `element` is a small tree for XML that the server inspects or builds.
 //! - `escape` escapes text.
 //!
@@ -15,6 +16,7 @@ mod canonical;
 mod chars;
 pub mod element;
 pub mod escape;
+mod hazard;
 mod header;
 mod input_buffer;
 mod lexer;
@@ -30,7 +32,7 @@ mod uri;
 use crate::ns;
 use crate::stanza::{Kind, Stanza};
 use crate::stanza_error::{Condition, StanzaError};
-use crate::stream_error::{StreamCondition, StreamError};
+use hazard::Hazard;
 
 pub use element::Element;
 pub use header::StreamHeader;
@@ -146,7 +148,14 @@ impl Malformed {
             Fault::To if has_valid_account => {
                 "the resource in 'to' is empty, too long, or has a character that is not allowed"
             }
-            fault => fault.description(),
+            Fault::From => "'from' is not a valid JID",
+            Fault::To => "'to' is not a valid JID",
+            Fault::Type => "'type' is missing or not valid for this kind of stanza",
+            Fault::Id => "an IQ must have an 'id'",
+            Fault::Children => Hazard::of(self).map_or(
+                "an IQ of type get or set must have exactly one child element",
+                Hazard::description,
+            ),
         };
         let reply = self
             .stanza
@@ -171,46 +180,7 @@ pub enum Fault {
     Type,
     /// An IQ without `id`.
     Id,
-    /// An IQ of type get or set without exactly one child.
+    /// An IQ of type get or set without exactly one child, or content that a recipient's parser would
+    /// reject. A `<text/>` with a description replaces such content.
     Children,
-    /// A namespace name is not a URI reference. Expat or libxml2 would reject it.
-    Namespace,
-    /// A name is longer than libxml2 accepts.
-    LongName,
-    /// An element has `xml:id`, whose value must be unique in the recipient's whole stream.
-    XmlId,
-    /// The stanza exceeds [`Limits::canonical_bytes`] once it is escaped. Its payload is discarded.
-    Size,
-}
-
-impl Fault {
-    /// Returns a description for the sender.
-    pub fn description(self) -> &'static str {
-        match self {
-            Fault::From => "'from' is not a valid JID",
-            Fault::To => "'to' is not a valid JID",
-            Fault::Type => "'type' is missing or not valid for this kind of stanza",
-            Fault::Id => "an IQ must have an 'id'",
-            Fault::Children => "an IQ of type get or set must have exactly one child element",
-            Fault::Namespace => "a namespace name is not a valid URI",
-            Fault::LongName => "the name of an element or attribute is too long",
-            Fault::XmlId => "the attribute 'xml:id' is not allowed",
-            Fault::Size => {
-                "the stanza is too big once its text is escaped and its prefixes are expanded"
-            }
-        }
-    }
-
-    fn condition(self) -> Condition {
-        match self {
-            Fault::From | Fault::To => Condition::JidMalformed,
-            Fault::Type | Fault::Id | Fault::Children | Fault::Namespace => Condition::BadRequest,
-            Fault::LongName | Fault::XmlId | Fault::Size => Condition::PolicyViolation,
-        }
-    }
-
-    /// Returns the error for input that cannot be answered with a stanza error.
-    fn to_stream_error(self) -> StreamError {
-        StreamError::new(StreamCondition::BadFormat).with_text(self.description())
-    }
 }

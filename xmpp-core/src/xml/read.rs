@@ -9,10 +9,11 @@ use super::input_buffer::not_utf8;
 use super::scope::Scope;
 use super::tag::Value;
 use super::tokens::{Attribute, Start, Token, Tokens};
-use super::{Fault, Frame, Limits, Malformed, repair};
+use super::{Fault, Frame, Hazard, Limits, Malformed, repair};
 use crate::jid::Jid;
 use crate::ns;
 use crate::stanza::{Kind, Stanza, Type};
+use crate::stanza_error::Condition;
 use crate::stream_error::{StreamCondition, StreamError};
 
 /// The size of a start tag below which its growth by escaping is negligible.
@@ -122,13 +123,11 @@ fn standalone_stanza(xml: &[u8], limits: Limits) -> Result<Stanza, StreamError> 
     }
     match read.frame {
         Frame::Stanza(stanza) => Ok(stanza),
-        Frame::Malformed(Malformed {
-            condition, fault, ..
-        }) => Err(match fault {
-            Fault::Namespace | Fault::LongName | Fault::XmlId | Fault::Size => {
-                fault.to_stream_error()
+        Frame::Malformed(malformed) => Err(match Hazard::of(&malformed) {
+            Some(hazard) => hazard.to_stream_error(),
+            None => {
+                StreamError::new(StreamCondition::BadFormat).with_text(malformed.condition.as_str())
             }
-            _ => StreamError::new(StreamCondition::BadFormat).with_text(condition.as_str()),
         }),
         _ => Err(StreamCondition::UnsupportedStanzaType.into()),
     }
@@ -162,13 +161,14 @@ fn stanza(
     if !start.empty {
         stanza.payload = Canonical::new(start.namespace, scratch, max_bytes).write(tokens)?;
     }
-    if let Some(found) = tokens.fault
+    if let Some(found) = tokens.hazard
         && !matches!(fault, Some(Fault::From | Fault::To))
     {
-        let is_repaired =
-            content != ns::CLIENT && found != Fault::Size && repair_relayed(&mut stanza, max_bytes);
+        let is_repaired = content != ns::CLIENT
+            && found != Hazard::Size
+            && repair_relayed(&mut stanza, max_bytes);
         if !is_repaired {
-            fault = Some(found);
+            return Ok(Frame::Malformed(found.refuse(stanza)));
         }
     }
     // RFC 6120 section 8.2.3, rules 3 and 4.
@@ -182,7 +182,10 @@ fn stanza(
         None => Frame::Stanza(stanza),
         Some(fault) => Frame::Malformed(Malformed {
             stanza,
-            condition: fault.condition(),
+            condition: match fault {
+                Fault::From | Fault::To => Condition::JidMalformed,
+                Fault::Type | Fault::Id | Fault::Children => Condition::BadRequest,
+            },
             fault,
         }),
     })
@@ -198,7 +201,7 @@ fn room_for_payload(stanza: &mut Stanza, max_bytes: usize, tokens: &mut Tokens) 
     let mut tag = Vec::new();
     stanza.write(&mut tag);
     if tag.len() > max_bytes {
-        tokens.fault = Some(Fault::Size);
+        tokens.hazard = Some(Hazard::Size);
         stanza.id = None;
     }
     max_bytes.saturating_sub(tag.len())

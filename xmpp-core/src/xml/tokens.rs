@@ -1,7 +1,7 @@
 //! A validating tokenizer. It finds the markup in one pass, and enforces the rules of XML, of
 //! namespaces and of RFC 6120 section 11. All returned tokens are well-formed and allowed.
 //!
-//! Some well-formed names still break recipients. They are reported in `Tokens::fault`, and in
+//! Some well-formed names still break recipients. They are reported in `Tokens::hazard`, and in
 //! trusted input also repaired (see `repair`).
 
 use std::borrow::Cow;
@@ -11,7 +11,7 @@ use smallvec::SmallVec;
 
 use super::scope::{NamespaceId, Scope};
 use super::tag::{TagReader, Value};
-use super::{Fault, Limits, chars, uri};
+use super::{Hazard, Limits, chars, uri};
 use crate::stream_error::{Exceeded, StreamError};
 
 /// The longest name or prefix that libxml2 accepts.
@@ -23,8 +23,8 @@ pub struct Tokens<'a> {
     at: usize,
     pub scope: Scope<'a>,
     pub attributes: SmallVec<[Attribute<'a>; 8]>,
-    /// The first fault in the tokens so far, unless it was repaired.
-    pub fault: Option<Fault>,
+    /// The first hazard in the tokens so far, unless it was repaired.
+    pub hazard: Option<Hazard>,
     limits: Limits,
     /// The open elements, each with its name as written and its local name.
     open: SmallVec<[(&'a str, &'a str); 8]>,
@@ -86,7 +86,7 @@ impl<'a> Tokens<'a> {
             at: 0,
             scope,
             attributes: SmallVec::new(),
-            fault: None,
+            hazard: None,
             limits,
             open: SmallVec::new(),
             elements: 0,
@@ -176,7 +176,7 @@ impl<'a> Tokens<'a> {
         let mut tag = TagReader::new(rest);
         let mut name = tag.name()?;
         let written = &rest[..tag.position()];
-        if name.local.len() > NAME_MAX_BYTES && self.report(Fault::LongName) {
+        if name.local.len() > NAME_MAX_BYTES && self.report(Hazard::LongName) {
             name.local = &name.local[..name.local.floor_char_boundary(NAME_MAX_BYTES)];
         }
         self.scope.enter();
@@ -237,10 +237,10 @@ impl<'a> Tokens<'a> {
                 ("", "xmlns") => self.declare("", value)?,
                 ("xmlns", prefix) => self.declare(prefix, value)?,
                 // A stream is one document, in which libxml2 rejects a repeated ID.
-                ("xml", "id") if self.report(Fault::XmlId) => {}
+                ("xml", "id") if self.report(Hazard::XmlId) => {}
                 (prefix, name)
                     if prefix.len().max(name.len()) > NAME_MAX_BYTES
-                        && self.report(Fault::LongName) => {}
+                        && self.report(Hazard::LongName) => {}
                 (prefix, name) => {
                     let Value { text: value, plain } = value;
                     self.attributes.push(Attribute {
@@ -273,18 +273,18 @@ impl<'a> Tokens<'a> {
     }
 
     fn declare(&mut self, prefix: &'a str, mut name: Value<'a>) -> Result<(), StreamError> {
-        if !uri::is_valid(name.text.as_bytes()) && self.report(Fault::Namespace) {
+        if !uri::is_valid(name.text.as_bytes()) && self.report(Hazard::Namespace) {
             name.text = Cow::Owned(uri::repair(&name.text));
         }
         self.scope.declare(prefix, name)
     }
 
-    /// Records a fault, or returns true if the input is trusted: the caller then repairs it.
+    /// Records a hazard, or returns true if the input is trusted: the caller then repairs it.
     #[cold]
-    fn report(&mut self, fault: Fault) -> bool {
+    fn report(&mut self, hazard: Hazard) -> bool {
         let is_trusted = self.limits == Limits::TRUSTED;
         if !is_trusted {
-            self.fault.get_or_insert(fault);
+            self.hazard.get_or_insert(hazard);
         }
         is_trusted
     }

@@ -52,6 +52,10 @@ const ODD_CHARACTERS: &[char] = &[
     '＇', '﹤', '≮', '😀',
 ];
 
+const NAMESPACE: &str = "a namespace name is not a valid URI";
+const XML_ID: &str = "the attribute 'xml:id' is not allowed";
+const LONG_NAME: &str = "the name of an element or attribute is too long";
+
 #[test]
 fn forwarded_stanzas_are_accepted_by_expat_and_libxml2() {
     let seed = std::env::var("MEERKAT_SEED").map_or(1, |seed| seed.parse::<u64>().unwrap());
@@ -109,31 +113,27 @@ fn forwarded_stanzas_are_accepted_by_expat_and_libxml2() {
 
 #[test]
 fn each_parser_rejects_what_is_refused_for_its_sake() {
-    for (parser, child, fault) in [
-        ("ElementTree", "<x xmlns='${namespace}'/>", Fault::Namespace),
-        (
-            "fast_xml",
-            "<x xmlns:p='a&#xA;b' p:y='1'/>",
-            Fault::Namespace,
-        ),
-        ("libxml2", "<x xmlns='urn:a#b#c'/>", Fault::Namespace),
-        ("libxml2", "<x xml:id='a'/>", Fault::XmlId),
-        (
-            "libxml2",
-            &format!("<{}/>", "n".repeat(50_001)),
-            Fault::LongName,
-        ),
+    for (parser, child, text) in [
+        ("ElementTree", "<x xmlns='${namespace}'/>", NAMESPACE),
+        ("fast_xml", "<x xmlns:p='a&#xA;b' p:y='1'/>", NAMESPACE),
+        ("libxml2", "<x xmlns='urn:a#b#c'/>", NAMESPACE),
+        ("libxml2", "<x xml:id='a'/>", XML_ID),
+        ("libxml2", &format!("<{}/>", "n".repeat(50_001)), LONG_NAME),
     ] {
         let xml = format!("<message>{child}</message>");
         for content in [ns::CLIENT, ns::SERVER, ns::COMPONENT] {
-            assert_eq!(fault_of(content, &xml), Some(fault), "{content}");
+            assert_eq!(
+                refusal_of(content, &xml).as_deref(),
+                Some(text),
+                "{content}"
+            );
         }
         let errors = [
             Stanza::read_input(xml.as_bytes(), usize::MAX).unwrap_err(),
             Element::parse_input(xml.as_bytes()).unwrap_err(),
         ];
         for error in errors {
-            assert_eq!(error.text.as_deref(), Some(fault.description()));
+            assert_eq!(error.text.as_deref(), Some(text));
         }
         assert!(
             rejections(&[xml]).contains(&format!("{parser}: ")),
@@ -160,7 +160,7 @@ fn peers_stanzas_are_repaired_if_an_error_would_harm_the_recipient() {
         ("iq type='result' id='1'", "iq"),
     ] {
         let xml = format!("<{start}><x xmlns='}}'/></{name}>");
-        assert_eq!(fault_of(ns::CLIENT, &xml), Some(Fault::Namespace));
+        assert_eq!(refusal_of(ns::CLIENT, &xml).as_deref(), Some(NAMESPACE));
         for content in [ns::SERVER, ns::COMPONENT] {
             let Some(Frame::Stanza(stanza)) = scan(content, &xml) else {
                 panic!("{xml} was refused");
@@ -189,7 +189,7 @@ fn escaping_may_enlarge_a_stanza_up_to_the_limit_of_other_servers() {
         let Some(Frame::Malformed(malformed)) = scan(ns::CLIENT, &xml) else {
             panic!("{xml:.40} got no stanza error");
         };
-        assert_eq!(malformed.fault, Fault::Size);
+        assert!(written(&malformed.stanza).contains("too big"));
         assert!(written(&malformed.error_reply().unwrap()).len() < 512 << 10);
         assert!(Stanza::read_input(xml.as_bytes(), Limits::default().stanza_bytes).is_err());
     }
@@ -265,9 +265,11 @@ fn scan(content: &'static str, xml: &str) -> Option<Frame> {
     scanner.next().ok()?
 }
 
-fn fault_of(content: &'static str, xml: &str) -> Option<Fault> {
+fn refusal_of(content: &'static str, xml: &str) -> Option<String> {
     match scan(content, xml)? {
-        Frame::Malformed(malformed) => Some(malformed.fault),
+        Frame::Malformed(malformed) if malformed.fault == Fault::Children => {
+            malformed.stanza.payload.text_of("text", ns::STANZAS)
+        }
         _ => None,
     }
 }

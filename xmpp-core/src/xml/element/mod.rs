@@ -257,8 +257,8 @@ impl Element {
             return Err(StreamError::not_well_formed("no element"));
         };
         let element = Element::read(&start, &mut tokens)?;
-        if let Some(fault) = tokens.fault {
-            return Err(fault.to_stream_error());
+        if let Some(hazard) = tokens.hazard {
+            return Err(hazard.to_stream_error());
         }
         match tokens.next()? {
             None => Ok(element),
