@@ -20,7 +20,7 @@ pub struct Rule {
     pub targets: &'static [Target],
     /// Whether `general.admins` can run the command as an ad-hoc command.
     pub is_ad_hoc: bool,
-    /// Whether the command is a list that never ends, and sends each item when it occurs.
+    /// Whether the command is a list that is slow or never ends, and sends each item when it occurs.
     pub is_stream: bool,
     /// Whether a domain admin may run the command although it lacks `role`.
     pub is_for_domain_admin: bool,
@@ -127,7 +127,7 @@ impl Rule {
         Rule { is_ad_hoc, ..self }
     }
 
-    /// Marks a list that never ends. It cannot be an ad-hoc command, and is also audited when it
+    /// Marks a list that is slow or never ends. It cannot be an ad-hoc command, and is also audited when it
     /// starts.
     pub const fn stream(self) -> Rule {
         Rule {

@@ -192,7 +192,7 @@ fn stream_response(item: &Value) -> Value {
     let error = json!({ "$ref": "#/components/schemas/Error" });
     let line = json!({ "type": "object", "properties": { "item": item, "error": error } });
     json!({
-        "description": "A response that does not end. Each line that is not empty has an `item`, or the `error` that ends it.",
+        "description": "A stream of JSON lines. Each line that is not empty has an `item`, or the `error` that ends it.",
         "content": {
             "application/x-ndjson": { "schema": line },
             "text/plain": { "schema": { "type": "string", "description": "The same lines, for a request with `Accept: text/plain`." } },

@@ -2,7 +2,6 @@
 import json
 
 import pytest
-from meerkat_tests import http
 from meerkat_tests.messages import archive, configure, received, send
 from meerkat_tests.server import DOMAIN, OTHER_DOMAIN
 from support.rooms import light_room, muc_room, refusal
@@ -11,7 +10,7 @@ CORRECT, RETRACT = "urn:xmpp:message-correct:0", "urn:xmpp:message-retract:1"
 
 
 def request(server, token=None, **arguments):
-    return http.request(server.ports["api"], "POST", "/v1/message/removeByAuthor", arguments, http.bearer(token or server.token))
+    return server.post("message/removeByAuthor", arguments, token)
 
 
 def progress(server, **arguments):

@@ -14,6 +14,10 @@ def arguments_of(command):
     return OPERATIONS[command]["requestBody"]["content"]["application/json"]["schema"]
 
 
+def is_stream(command):
+    return "application/x-ndjson" in OPERATIONS[command]["responses"]["200"]["content"]
+
+
 def assert_result_fits(command, result):
     _validator(command).validate(result)
 

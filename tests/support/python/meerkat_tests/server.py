@@ -134,7 +134,7 @@ class Server(Daemon):
         """Sends a command to the HTTP API, and returns the response. `key` is an idempotency key."""
         headers = http.bearer(token or self.token) | ({} if key is None else {"Idempotency-Key": key})
         response = http.request(self.ports["api"], "POST", f"/v1/{command}", arguments, headers)
-        if response.status == 200 and command in openapi.OPERATIONS:
+        if response.status == 200 and command in openapi.OPERATIONS and not openapi.is_stream(command):
             openapi.assert_result_fits(command, response.json)
         return response
 
