@@ -67,7 +67,11 @@ def test_a_user_reads_and_marks_only_its_own_conversations(server, alice, bob):
     last = "lastMessage { id stanzaId sender body timestamp edited removed stanza }"
     [chat] = api.query("inbox.listConversations", f"{fields} {last}", limit=1).value
     [group] = api.query("inbox.listConversations", f"{fields} {last}", after=chat["cursor"], unreadOnly=True).value
-    assert [chat, group] == server.call("inbox/listConversations", user=alice.jid)
+    expected = server.call("inbox/listConversations", user=alice.jid)
+    # GraphQL writes times with microseconds.
+    for entry in (chat, group, *expected):
+        entry["lastMessage"]["timestamp"] = entry["lastMessage"]["timestamp"][:23]
+    assert [chat, group] == expected
     assert group["name"] == "Order" and {"key": "orderId", "value": "42"} in group["options"]
     assert api.mutate("inbox.markAsRead", "with unread", with_=bob.jid).value == {"with": bob.jid, "unread": 0}
     totals = api.query("inbox.countUnread", "unread unreadConversations conversations").value
