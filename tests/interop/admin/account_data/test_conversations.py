@@ -229,6 +229,17 @@ def test_a_room_moves_to_the_first_page_when_a_correction_outlives_its_original(
     assert counts(juliet, limit=1) == [(talk.peer, 1)]
 
 
+def test_purged_messages_are_not_unread(server, talk):
+    juliet = talk.juliet.account
+    for body in ("one", "two", "three"):
+        talk.write(body)
+        assert server.call("inbox/countUnread", user=juliet.jid)["unreadConversations"] == 1
+    *_, one, two, three = server.call("message/list", archive=juliet.jid, **{"with": talk.peer})["messages"]
+    server.call("mam/purge", user=talk.archive, before=three["timestamp"])
+    kept = [message for message in (one, two, three) if message["timestamp"] == three["timestamp"]]
+    assert server.call("inbox/countUnread", user=juliet.jid)["unread"] == talk.entry()["unread"] == len(kept)
+
+
 def test_a_room_has_its_name_and_fields(server):
     juliet = server.account("juliet")
     notify(juliet, f"shop@{DOMAIN}")

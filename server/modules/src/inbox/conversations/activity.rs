@@ -27,6 +27,13 @@ pub struct Activity {
     /// A read position and the number of unread messages after it, which spares a [`Replay`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub counted: Option<(MessageId, u64)>,
+    /// No unread message is older than this one. Once it has expired, `unread` may be too high.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub first_unread: Option<MessageId>,
+    /// The start of the archive when corrections were last resolved, if any follow the last own
+    /// message. A correction becomes a message when its original expires.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub resolved_from: Option<MessageId>,
     /// The newest correction that no [`Replay`] has resolved yet.
     #[serde(skip)]
     pub pending: MessageId,
@@ -56,11 +63,16 @@ impl Activity {
                 self.last_id = id.map(|id| xxh3_64(id.as_bytes()));
                 if !event.is_own {
                     let is_message = matches!(event.kind, EventKind::Message);
+                    if self.unread == 0 {
+                        self.first_unread = Some(event.id);
+                    }
                     self.received += 1;
                     self.unread += u64::from(is_message && !event.is_caused_by_account);
                 } else if !event.entry.keeps_unread {
                     self.unread = 0;
                     self.seen = event.time;
+                    self.first_unread = None;
+                    self.resolved_from = None;
                 }
                 false
             }
@@ -90,6 +102,20 @@ impl Activity {
         self.unread = (self.unread + orphans).min(replay.unread_after(read_to));
         self.seen = self.seen.max(replay.seen);
         (self.last, self.time) = (self.last, self.time).max(replay.last.unwrap_or_default());
+    }
+
+    /// Returns whether a correction may have lost its original, now that the archive starts at
+    /// `oldest`.
+    pub fn may_have_new_orphans(&self, oldest: MessageId) -> bool {
+        self.resolved_from.is_some_and(|start| start < oldest)
+    }
+
+    /// Returns the position up to which messages have expired, if some of them may be unread.
+    pub fn expired_to(&self, oldest: MessageId) -> MessageId {
+        match self.first_unread {
+            Some(first) if first < oldest => MessageId(oldest.0 - 1),
+            _ => MessageId(0),
+        }
     }
 
     /// Returns the newest stanza that the inbox may show. A correction outlives its original in the

@@ -231,8 +231,9 @@ impl Conversations<'_> {
         } else {
             self.check_position(peer, position, activity).await?
         };
+        let (from, through) = (chats.oldest, chats.through);
         let unread = self
-            .unread_in_chat(peer, activity, position, chats.through, &mut chats.unsaved)
+            .unread_in_chat(peer, activity, position, from, through, &mut chats.unsaved)
             .await?;
         let activity = Activity {
             unread,

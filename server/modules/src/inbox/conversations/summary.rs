@@ -28,6 +28,9 @@ pub struct Summary {
     /// The last message that the summary includes.
     pub through: MessageId,
     pub peers: BTreeMap<BareJid, Activity>,
+    /// The current start of the archive.
+    #[serde(skip)]
+    pub oldest: MessageId,
     #[serde(skip)]
     pub unsaved: UnsavedWork,
 }
@@ -141,15 +144,22 @@ impl Conversations<'_> {
             .rev()
             .nth(CONVERSATIONS - 1)
             .map_or(oldest, |last| oldest.max(*last));
+        summary.oldest = oldest;
         summary.peers.retain(|peer, activity| {
-            activity.newest() >= min && !self.router.has_rooms_at(peer.domain())
+            let is_outdated = activity.may_have_new_orphans(oldest);
+            if is_outdated {
+                with_references.insert(peer.clone());
+            }
+            let is_kept = activity.newest() >= min || (is_outdated && min == oldest);
+            is_kept && !self.router.has_rooms_at(peer.domain())
         });
         for peer in with_references {
             let Some(activity) = summary.peers.get_mut(&peer) else {
                 continue;
             };
+            let is_outdated = activity.may_have_new_orphans(oldest);
             // If no message is unread, only the last one and its corrections matter.
-            let read_to = if activity.unread == 0 {
+            let read_to = if activity.unread == 0 && !is_outdated {
                 activity.last
             } else {
                 MessageId(0)
@@ -159,8 +169,15 @@ impl Conversations<'_> {
                 .await?;
             summary.unsaved.add_replay();
             activity.correction = replay.correction;
+            if is_outdated || activity.pending > MessageId(0) {
+                activity.resolved_from = Some(oldest);
+            }
             activity.pending = MessageId(0);
             if is_complete {
+                if is_outdated {
+                    activity.unread = replay.unread_after(read_to);
+                    activity.counted = None;
+                }
                 activity.resolve(&replay, read_to, before);
             }
             if activity.newest() < oldest {

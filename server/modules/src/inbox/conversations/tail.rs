@@ -189,17 +189,18 @@ impl Conversations<'_> {
     }
 
     /// Returns the unread count of a chat. The summary considers only the archive, so this applies
-    /// the read position that was set outside it.
+    /// the read position that was set outside it, and the expiry of messages before `oldest`.
     pub(super) async fn unread_in_chat(
         &self,
         peer: &BareJid,
         activity: &mut Activity,
         position: ReadPosition,
+        oldest: MessageId,
         through: MessageId,
         unsaved: &mut UnsavedWork,
     ) -> Result<u64, ReadError> {
         let position = position.as_of(activity.seen);
-        let counted_to = position.counted_to();
+        let counted_to = position.counted_to().max(activity.expired_to(oldest));
         let unread = if activity.last <= counted_to {
             0
         } else if activity.unread == 0 || counted_to == MessageId(0) {
