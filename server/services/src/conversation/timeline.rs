@@ -245,3 +245,101 @@ impl<'a> Message<'a> {
             .filter(|_| !self.is_removed)
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use xmpp_core::{BareJid, Stanza};
+
+    use super::*;
+    use crate::conversation::is_only_confirmation;
+
+    const BODY: &str = "<body>text</body>";
+
+    fn replace(id: &str) -> String {
+        format!("{BODY}<replace xmlns='urn:xmpp:message-correct:0' id='{id}'/>")
+    }
+
+    fn displayed(id: &str) -> String {
+        format!("<displayed xmlns='urn:xmpp:chat-markers:0' id='{id}'/>")
+    }
+
+    /// Each stanza is an author, an `id` and the children. Positions start at 1.
+    fn entries(stanzas: &[(&str, &str, &str)]) -> Vec<Entry> {
+        let entry = |(position, (author, id, children)): (u64, &(&str, &str, &str))| {
+            let xml = format!("<message id='{id}'>{children}</message>");
+            let stanza = Stanza::read(xml.as_bytes()).unwrap();
+            let author = Author::account(&BareJid::parse(author).unwrap());
+            Entry::of(MessageId(position), position, &stanza, author).unwrap()
+        };
+        (1..).zip(stanzas).map(entry).collect()
+    }
+
+    fn versions(timeline: &Timeline) -> Vec<Vec<u64>> {
+        let positions = |message: &Message| message.versions().map(|it| it.id.0).collect();
+        timeline.messages.iter().map(positions).collect()
+    }
+
+    #[test]
+    fn correction_belongs_to_its_authors_latest_message_with_that_id() {
+        let entries = entries(&[
+            ("a@x", "1", BODY),
+            ("a@x", "2", &replace("1")),
+            ("a@x", "1", BODY),
+            ("b@x", "1", BODY),
+            ("a@x", "3", &replace("1")),
+            ("a@x", "4", &replace("2")),
+            ("b@x", "5", &replace("2")),
+        ]);
+        let timeline = Timeline::of(&entries, |_| true, |_| None);
+        assert_eq!(versions(&timeline), [vec![1, 2, 6], vec![3, 5], vec![4]]);
+    }
+
+    #[test]
+    fn correction_does_not_restore_a_removed_message() {
+        let retract = "<retract xmlns='urn:xmpp:message-retract:1' id='1'/>";
+        let entries = entries(&[
+            ("a@x", "1", BODY),
+            ("a@x", "2", retract),
+            ("a@x", "3", &replace("1")),
+        ]);
+        let timeline = Timeline::of(&entries, |_| true, |_| None);
+        assert!(timeline.messages[0].is_removed);
+        assert!(timeline.messages[0].shown_correction().is_none());
+    }
+
+    #[test]
+    fn read_position_only_moves_forward() {
+        let entries = entries(&[
+            ("a@x", "1", BODY),
+            ("a@x", "2", BODY),
+            ("b@x", "m", &displayed("2")),
+            ("b@x", "n", &displayed("1")),
+            ("b@x", "o", &displayed("unknown")),
+        ]);
+        let timeline = Timeline::of(&entries, |_| true, |_| None);
+        assert_eq!(timeline.reading("b@x").read_to, MessageId(2));
+    }
+
+    #[test]
+    fn marker_with_content_is_more_than_a_confirmation() {
+        let marker = displayed("1");
+        assert!(is_only_confirmation(marker.as_bytes()));
+        for content in [
+            BODY,
+            "<encryption xmlns='urn:xmpp:eme:0'/>",
+            "<encrypted xmlns='urn:xmpp:omemo:2'><payload/></encrypted>",
+            "<openpgp xmlns='urn:xmpp:openpgp:0'/>",
+            "<x xmlns='jabber:x:oob'/>",
+            "<file-sharing xmlns='urn:xmpp:sfs:0'/>",
+            "<json xmlns='urn:xmpp:json:0'/>",
+            "<payload xmlns='urn:xmpp:json-msg:0'/>",
+        ] {
+            let children = [&marker, content].concat();
+            assert_eq!(
+                entries(&[("a@x", "1", &children)])[0].kind,
+                EntryKind::Message
+            );
+            assert!(!is_only_confirmation(children.as_bytes()), "{content}");
+        }
+    }
+}
