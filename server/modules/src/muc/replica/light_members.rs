@@ -10,6 +10,7 @@ use tokio::time::Instant;
 use xmpp_core::BareJid;
 
 use super::Replica;
+use super::follower::FollowerStatus;
 use crate::muc::occupant::{Occupant, OccupantSession};
 use crate::muc::wire::Position;
 
@@ -78,10 +79,26 @@ impl Replica {
         own: &Arc<Occupant>,
         start: Option<&Position>,
     ) {
-        if self.address_of(occupant_session).is_none()
-            && let Some(follower) = self.add_follower(occupant_session, own)
-            && start.is_some()
-        {
+        if self.address_of(occupant_session).is_some() {
+            return;
+        }
+        // A member can leave and be added again while its session hibernates. The session still gets
+        // what was queued for it, which ends with the notification of its removal.
+        let is_light = self.view.is_light;
+        let earlier = self
+            .followers
+            .get_mut(&occupant_session.jid)
+            .filter(|it| is_light && it.occupant_session == *occupant_session)
+            .filter(|it| it.session.is_some() && !it.has_overflowed())
+            .and_then(|it| it.backlog.take());
+        let Some(follower) = self.add_follower(occupant_session, own) else {
+            return;
+        };
+        if let Some(mut backlog) = earlier {
+            backlog.status = FollowerStatus::In;
+            follower.backlog = Some(backlog);
+        }
+        if start.is_some() {
             follower.open_gap(start.cloned(), true);
         }
     }
