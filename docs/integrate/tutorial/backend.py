@@ -1,4 +1,4 @@
-"""The backend of "Chat for your product": login, a group, unread counts and moderation."""
+"""The backend of "Chat for your product": login, a group and moderation."""
 import os
 import time
 import uuid
@@ -8,7 +8,7 @@ import httpx
 import jwt
 from flask import Flask, abort, request
 from meerkat_admin_api_client import AuthenticatedClient, models
-from meerkat_admin_api_client.api.inbox import inbox_list_conversations, inbox_mark_as_read
+from meerkat_admin_api_client.api.account import account_provision_user
 from meerkat_admin_api_client.api.message import message_get, message_remove
 from meerkat_admin_api_client.api.muc_light import (
     muc_light_create_room,
@@ -49,7 +49,7 @@ def change(operation: Any, body: Any) -> Any:
 
 def current_user() -> str:
     """Returns the caller's JID. The page sends the same JWT to this backend and to Meerkat."""
-    token = request.headers.get("Authorization", "").removeprefix("Bearer ")
+    token = request.authorization.get("password", "") if request.authorization else ""
     try:
         return f"{jwt.decode(token, SECRET, algorithms=['HS256'])['sub']}@{DOMAIN}"
     except jwt.InvalidTokenError:
@@ -59,6 +59,8 @@ def current_user() -> str:
 @app.cli.command("create-group")
 def create_group() -> None:
     members = [f"{name}@{DOMAIN}" for name in PASSWORDS]
+    for member in members:
+        call(account_provision_user, models.AccountProvisionUserBody(user=member))
     name, service = GROUP.split("@")
     room = models.MucLightCreateRoomBody(id=name, muc_domain=service, name="Team", owner=MODERATOR, members=members)
     print(change(muc_light_create_room, room).jid)
@@ -71,32 +73,28 @@ def announce(text: str) -> None:
 
 @app.post("/login")
 def log_in() -> dict[str, Any]:
-    name = request.form["name"]
-    if PASSWORDS.get(name) != request.form["password"]:
+    name = request.get_json()["name"]
+    if name not in PASSWORDS or PASSWORDS[name] != request.get_json()["password"]:
         abort(401)
     token = jwt.encode({"sub": name, "exp": int(time.time()) + 3600}, SECRET)
-    return {"token": token, "domain": DOMAIN, "group": GROUP, "isModerator": f"{name}@{DOMAIN}" == MODERATOR}
+    jid = f"{name}@{DOMAIN}"
+    return {"jid": jid, "token": token, "group": GROUP, "isModerator": jid == MODERATOR}
 
 
-@app.post("/unread")
-def count_unread() -> dict[str, int]:
-    page = call(inbox_list_conversations, models.InboxListConversationsBody(user=current_user(), limit=20))
-    return {conversation.with_: conversation.unread for conversation in page.items}
-
-
-@app.post("/read")
-def mark_as_read() -> dict[str, int]:
-    change(inbox_mark_as_read, models.InboxMarkAsReadBody(user=current_user(), with_=GROUP))
-    return count_unread()
+@app.post("/delete")
+def delete_own_message() -> dict[str, str]:
+    # With `sender`, another author's message gets 404.
+    change(message_remove, models.MessageRemoveBody(archive=GROUP, id=request.get_json()["id"], sender=current_user()))
+    return {}
 
 
 @app.post("/remove")
 def remove_and_mute() -> dict[str, str]:
     if current_user() != MODERATOR:
         abort(403)
-    message = call(message_get, models.MessageGetBody(archive=GROUP, id=request.form["id"]))
+    message = call(message_get, models.MessageGetBody(archive=GROUP, id=request.get_json()["id"]))
     change(message_remove, models.MessageRemoveBody(archive=GROUP, id=message.stanza_id))
     if message.sender not in (GROUP, MODERATOR):
         change(muc_light_mute_member, models.MucLightMuteMemberBody(room=GROUP, user=message.sender, seconds=600))
         announce(f"{message.sender} is muted for ten minutes")
-    return {"sender": message.sender}
+    return {}
