@@ -178,7 +178,7 @@ impl OnReceived for Mam {
             return MaybeReady::Now(Verdict::Pass);
         }
         let lacking_roster = self.recipient_lacking_roster(routed);
-        if lacking_roster.is_none() && !retraction::is_remote_retraction(routed) {
+        if lacking_roster.is_none() && !retraction::is_remote_edit(routed, router) {
             return self.archive_received(routed, router);
         }
         MaybeReady::later(async move {
@@ -191,7 +191,7 @@ impl OnReceived for Mam {
                     _ => return Verdict::Refuse(retry_later_error()),
                 }
             }
-            if !retraction::is_remote_retraction(routed) {
+            if !retraction::is_remote_edit(routed, router) {
                 return self.archive_received(routed, router).get().await;
             }
             match self.retractions.on_received(routed, router).get().await {

@@ -24,7 +24,7 @@ use super::link::EstimateSize;
 use super::occupant::{OccupantSession, delivery, unavailable_presence};
 use super::outage::Outage;
 use super::reach::check_named_users;
-use super::related::{RelatedStanzas, may_be_removal};
+use super::related::{RelatedStanzas, may_be_removal, may_correct_removed};
 use super::replica::Waiter;
 use super::wire::{Action, Outcome, Reply, Request};
 use super::{Rooms, discovery, log, store_unavailable, temporary_error};
@@ -168,7 +168,9 @@ impl Rooms {
         // from tasks that must not block.
         if routed.stanza.type_ == Type::Groupchat || matches!(routed.sender, Sender::Server) {
             let mut stanza = routed.stanza.clone();
-            if may_be_removal(&stanza) && !matches!(routed.sender, Sender::Server) {
+            let needs_search =
+                may_be_removal(&stanza) || may_correct_removed(&stanza, &room, router);
+            if needs_search && !matches!(routed.sender, Sender::Server) {
                 let sender = occupant_session.jid.bare();
                 let adding = self.add_related(&mut stanza, &room, &sender, router);
                 if let Err(error) = Box::pin(adding).await {

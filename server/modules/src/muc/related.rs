@@ -11,7 +11,9 @@
 //! itself. A room on a node of an earlier release ignores the element.
 
 use meerkat_router::Router;
-use meerkat_services::conversation::reference::{FASTENING, Reference, may_be_retraction};
+use meerkat_services::conversation::reference::{
+    CORRECTION, FASTENING, Reference, may_be_retraction,
+};
 use meerkat_services::conversation::{
     Author, MessageSource, ScanBudget, SourceKind, VersionSearch,
 };
@@ -32,7 +34,7 @@ pub struct RelatedStanzas {
 }
 
 impl Rooms {
-    /// Appends the related stanzas to a retraction or a moderation request.
+    /// Appends the related stanzas to a retraction, a correction or a moderation request.
     pub(super) async fn add_related(
         &self,
         stanza: &mut Stanza,
@@ -40,7 +42,7 @@ impl Rooms {
         sender: &BareJid,
         router: &Router,
     ) -> Result<(), StanzaError> {
-        let Some(id) = removed_id(stanza) else {
+        let Some(id) = named_id(stanza) else {
             return Ok(());
         };
         let author = (stanza.kind == Kind::Message).then_some(sender);
@@ -74,6 +76,14 @@ impl RelatedStanzas {
     pub fn only(position: MessageId) -> RelatedStanzas {
         RelatedStanzas {
             positions: vec![position],
+            ..RelatedStanzas::none()
+        }
+    }
+
+    /// Selects nothing in the archive.
+    pub(super) fn none() -> RelatedStanzas {
+        RelatedStanzas {
+            positions: Vec::new(),
             through: MessageId(i64::MAX.unsigned_abs()),
         }
     }
@@ -166,10 +176,17 @@ pub(super) fn may_be_removal(stanza: &Stanza) -> bool {
     may_be_retraction(stanza) || (stanza.kind == Kind::Iq && stanza.payload.has_ns(ns::MODERATION))
 }
 
-fn removed_id(stanza: &Stanza) -> Option<String> {
+/// Returns true for a correction in a room of which this node remembers a removal. Other corrections
+/// need no search.
+#[inline]
+pub(super) fn may_correct_removed(stanza: &Stanza, room: &BareJid, router: &Router) -> bool {
+    stanza.payload.has_ns(CORRECTION) && router.removals().has_any_from(room.as_str(), 0)
+}
+
+fn named_id(stanza: &Stanza) -> Option<String> {
     match (stanza.kind, stanza.type_) {
         (Kind::Message, Type::Groupchat) => match Reference::of(stanza)? {
-            Reference::Retraction(id) => Some(id),
+            Reference::Retraction(id) | Reference::Correction(id) => Some(id),
             _ => None,
         },
         (Kind::Iq, Type::Set) => {

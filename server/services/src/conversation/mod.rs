@@ -28,5 +28,5 @@ pub use source::{
     MessageSource, Scan, ScanBudget, ScanError, SourceKind, StoredEntry, may_contain,
 };
 pub use timeline::{Message, Reading, Timeline};
-pub use tombstone::{erase, tombstone_payload};
+pub use tombstone::{erase, removed_error, tombstone_payload};
 pub use versions::{MessageHistory, VersionSearch};

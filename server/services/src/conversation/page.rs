@@ -11,9 +11,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use ahash::HashSet;
 use meerkat_base::future::Fut;
 use meerkat_storage::MessageId;
-use meerkat_storage::archive::{ArchiveFilter, PageEnd};
+use meerkat_storage::archive::{ArchiveFilter, PageEnd, search_terms};
 use tokio::sync::Semaphore;
+use xmpp_core::{BareJid, ns};
 
+use super::content::MessageContent;
 use super::entry::{Author, Entry, EntryKind};
 use super::reference::Reference;
 use super::references::{ReferenceIndex, ReferenceIndexes};
@@ -88,7 +90,7 @@ struct NamedId {
     /// `None` for a reaction, which may name anyone's message.
     author: Option<Author>,
     /// The source that has the stanzas of that author.
-    sender: xmpp_core::BareJid,
+    sender: BareJid,
     after: MessageId,
     before: MessageId,
 }
@@ -428,6 +430,7 @@ impl<'a> PageBuilder<'a> {
         };
         let mut shown: Vec<&Message> = timeline.messages.iter().collect();
         shown.retain(|it| self.window.contains(&position_of(it)) && !(is_search && it.is_removed));
+        shown.retain(|it| self.has_words(position_of(it)));
         shown.sort_by_key(|message| position_of(message));
         let (excess, mut next) = (shown.len().saturating_sub(self.request.limit), self.next);
         if excess > 0 && self.request.end == PageEnd::Newest {
@@ -451,6 +454,17 @@ impl<'a> PageBuilder<'a> {
         MessagePage { messages, next }
     }
 
+    /// The store's index also has the words of fallbacks, such as a reply's quotation.
+    fn has_words(&self, position: MessageId) -> bool {
+        let Some((text, stored)) = self.request.text.as_ref().zip(self.stanzas.get(&position))
+        else {
+            return true;
+        };
+        let body = MessageContent::of(&stored.stanza).body.unwrap_or_default();
+        let words: HashSet<String> = search_terms(&body).collect();
+        search_terms(text).all(|word| words.contains(&word))
+    }
+
     fn timeline(&self) -> Timeline<'_> {
         let source = &self.request.source;
         Timeline::of(
@@ -465,7 +479,13 @@ impl<'a> PageBuilder<'a> {
             stored.entry.kind,
             EntryKind::Reference(Reference::Displayed(_))
         );
-        stored.entry.is_shown() && !is_marker && !(self.request.is_hidden)(stored)
+        // Another kind of fastening must not replace its author's reaction.
+        let is_reaction = matches!(
+            stored.entry.kind,
+            EntryKind::Reference(Reference::Reaction(_))
+        );
+        let is_fastening = is_reaction && !stored.stanza.payload.has_ns(ns::REACTIONS);
+        stored.entry.is_shown() && !is_marker && !is_fastening && !(self.request.is_hidden)(stored)
     }
 
     fn keep(&mut self, stored: StoredEntry) {

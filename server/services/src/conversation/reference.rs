@@ -1,7 +1,7 @@
 //! Messages that refer to an earlier message: corrections, retractions, reactions and read markers.
 
 pub use meerkat_router::storable::FASTENING;
-use xmpp_core::{ChildRef, Stanza, Type, ns};
+use xmpp_core::{ChildRef, Element, Stanza, Type, ns};
 
 /// Last Message Correction (XEP-0308).
 pub const CORRECTION: &str = "urn:xmpp:message-correct:0";
@@ -11,6 +11,8 @@ pub const KEEP_UNREAD: &str = "urn:meerkat:inbox:0";
 const RETRACTION_0: &str = "urn:xmpp:message-retract:0";
 /// MongooseIM's variant of the older form, which names the message's stanza ID.
 pub const RETRACTION_BY_STANZA_ID: &str = "urn:esl:message-retract-by-stanza-id:0";
+/// A tombstone omits a longer ID, so that it cannot carry text in one.
+pub const MAX_KEPT_ID_BYTES: usize = 256;
 /// The namespaces of `<retracted/>`. The last two occur in archives imported from MongooseIM.
 const TOMBSTONES: [&str; 3] = [ns::RETRACTION, RETRACTION_0, RETRACTION_BY_STANZA_ID];
 
@@ -37,7 +39,9 @@ impl Reference {
         let id = |name, namespace| Some(payload.get(name, namespace)?.attribute("id")?.to_owned());
         let correction = || id("replace", CORRECTION).map(Reference::Correction);
         if is_tombstone(stanza) {
-            return correction();
+            let reaction = || id("reactions", ns::REACTIONS).map(Reference::Reaction);
+            let retraction = || id("retract", ns::RETRACTION).map(Reference::Retraction);
+            return retraction().or_else(reaction).or_else(correction);
         }
         let fastening = || {
             let fastening = payload.get("apply-to", FASTENING)?;
@@ -62,6 +66,21 @@ impl Reference {
             .or_else(|| id("reactions", ns::REACTIONS).map(Reference::Reaction))
             .or_else(correction)
             .or_else(marker)
+    }
+
+    /// Returns the element that the tombstone of a reaction or a retraction keeps, so that it does not
+    /// turn into a removed message. An empty set of reactions clears the earlier one.
+    pub fn remainder(&self) -> Option<Element> {
+        match self {
+            Reference::Reaction(id) => {
+                Some(Element::new("reactions", ns::REACTIONS).attr("id", id))
+            }
+            Reference::Retraction(id) => {
+                Some(Element::new("retract", ns::RETRACTION).attr("id", id))
+            }
+            Reference::Correction(_) | Reference::Displayed(_) => None,
+        }
+        .filter(|_| self.target().len() <= MAX_KEPT_ID_BYTES)
     }
 
     /// Returns the ID of the earlier message.
@@ -124,8 +143,11 @@ pub fn is_tombstone(stanza: &Stanza) -> bool {
         ns::DELAY,
         KEEP_UNREAD,
     ];
-    let is_remainder =
-        |child: ChildRef| identifying.contains(&child.ns) || TOMBSTONES.contains(&child.ns);
+    let is_remainder = |child: ChildRef| {
+        identifying.contains(&child.ns)
+            || TOMBSTONES.contains(&child.ns)
+            || (child.ns == ns::REACTIONS && child.raw().ends_with(b"/>"))
+    };
     !has_content(stanza)
         && TOMBSTONES.into_iter().any(has_mark)
         && (stanza.type_ == Type::Groupchat || stanza.payload.children().all(is_remainder))

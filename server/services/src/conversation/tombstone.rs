@@ -6,9 +6,9 @@ use std::sync::Arc;
 use meerkat_router::removal::Removal;
 use meerkat_router::{Router, StanzaIds};
 use meerkat_storage::{MessageId, StoreError, Write};
-use xmpp_core::{BareJid, Element, Jid, Payload, Stanza, ns};
+use xmpp_core::{BareJid, Element, Jid, Payload, Stanza, StanzaError, ns};
 
-use super::reference::{CORRECTION, KEEP_UNREAD, is_tombstone};
+use super::reference::{CORRECTION, KEEP_UNREAD, Reference, is_tombstone};
 use super::source::StoredEntry;
 
 /// Replaces versions with tombstones that have the mark `retracted`. Then it recalls the copies that
@@ -43,6 +43,12 @@ pub async fn erase(
     Ok(())
 }
 
+/// Returns the error for a correction of a removed message, which would bring it back in some clients
+/// (delivery: removed-stays-removed).
+pub fn removed_error() -> StanzaError {
+    StanzaError::forbidden().with_text("the message was removed, and cannot be corrected")
+}
+
 /// Returns the payload of a tombstone: only the elements that identify the message.
 pub fn tombstone_payload(stanza: &Stanza, is_imported: bool) -> Payload {
     let identifying = [
@@ -63,7 +69,14 @@ pub fn tombstone_payload(stanza: &Stanza, is_imported: bool) -> Payload {
         .then(|| former_ids(stanza))
         .into_iter()
         .flatten();
-    Payload::from_elements(&kept.chain(private).chain(former).collect::<Vec<_>>())
+    let reference = Reference::of(stanza).and_then(|reference| reference.remainder());
+    Payload::from_elements(
+        &kept
+            .chain(reference)
+            .chain(private)
+            .chain(former)
+            .collect::<Vec<_>>(),
+    )
 }
 
 /// Returns the stanza IDs by either party, one of which owns the imported message.

@@ -11,7 +11,7 @@ use meerkat_base::future::Fut;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{MessageId, StoreError};
 
-use super::entry::Author;
+use super::entry::{Author, Entry};
 use super::reference::{CORRECTION, is_tombstone};
 use super::source::{MessageSource, ScanBudget, SourceKind, StoredEntry, may_contain};
 use super::timeline::Timeline;
@@ -40,6 +40,8 @@ pub struct MessageHistory {
     pub corrections: Vec<StoredEntry>,
     /// The positions of the versions, and of the later messages that have taken over their IDs.
     pub related: Vec<MessageId>,
+    /// Whether the author has given a later message the same ID, which a reference would then mean.
+    pub is_id_reused: bool,
 }
 
 impl VersionSearch<'_, '_> {
@@ -113,6 +115,12 @@ impl VersionSearch<'_, '_> {
             let own: Vec<_> = (message.iter().flat_map(|it| it.versions()))
                 .map(|entry| entry.id)
                 .collect();
+            let is_id_reused = message.is_some_and(|message| {
+                let original = message.original;
+                let latest =
+                    client_id(original).and_then(|id| timeline.message_named(&original.author, id));
+                latest.is_some_and(|latest| latest.original.id != original.id)
+            });
             drop(timeline);
             let positions = related.keys().copied().collect();
             let mut versions = own.iter().filter_map(|id| related.remove(id));
@@ -120,6 +128,7 @@ impl VersionSearch<'_, '_> {
                 original: versions.next().unwrap_or(version),
                 corrections: versions.collect(),
                 related: positions,
+                is_id_reused,
             })
         })
     }
@@ -220,6 +229,7 @@ impl MessageHistory {
             related: vec![original.entry.id],
             original,
             corrections: Vec::new(),
+            is_id_reused: false,
         }
     }
 
@@ -245,10 +255,13 @@ impl MessageHistory {
 
     /// Returns the ID by which clients know the original (XEP-0308 section 4).
     pub fn client_id(&self) -> Option<String> {
-        let entry = &self.original.entry;
-        let own = || entry.sender_ids.first().cloned();
-        entry.corrects().map(str::to_owned).or_else(own)
+        client_id(&self.original.entry).map(str::to_owned)
     }
+}
+
+fn client_id(original: &Entry) -> Option<&str> {
+    let own = || original.sender_ids.first().map(String::as_str);
+    original.corrects().or_else(own)
 }
 
 impl StoredEntry {

@@ -11,7 +11,8 @@ CORRECT, RETRACT = "urn:xmpp:message-correct:0", "urn:xmpp:message-retract:1"
 
 
 def reactions(id, *emoji):
-    return f"<reactions xmlns='urn:xmpp:reactions:0' id='{id}'>{''.join(f'<reaction>{one}</reaction>' for one in emoji)}</reactions>"
+    children = "".join(f"<reaction>{one}</reaction>" for one in emoji)
+    return f"<reactions xmlns='urn:xmpp:reactions:0' id='{id}'>{children}</reactions>"
 
 
 def post(server, sender, to, children, id):
@@ -57,7 +58,8 @@ def test_a_page_has_edits_removals_reactions_and_attachments_applied(server, log
     _, regret = say(romeo, "<body>Regret</body>")
     say(juliet, reactions(regret, "😮"))
     url = "https://example.org/a.png"
-    say(juliet, f"<body>{url}</body><x xmlns='jabber:x:oob'><url>{url}</url></x><reply xmlns='urn:xmpp:reply:0' id='{typo_target}'/>")
+    file = f"<body>{url}</body><x xmlns='jabber:x:oob'><url>{url}</url></x>"
+    say(juliet, f"{file}<reply xmlns='urn:xmpp:reply:0' id='{typo_target}'/>")
     say(juliet, f"<displayed xmlns='urn:xmpp:chat-markers:0' id='{regret}'/>")
     say(romeo, f"<body>Hello &lt;b&gt;</body><replace xmlns='{CORRECT}' id='{typo}'/>")
     say(juliet, f"<body>Forged</body><replace xmlns='{CORRECT}' id='{typo}'/>")
@@ -92,9 +94,9 @@ def test_pages_of_any_size_agree_although_senders_reuse_ids(server, is_room, see
         sender, to = people[number].jid, room or people[1 - number].jid
         id, target, action = str(chance.randrange(6)), str(chance.randrange(6)), chance.random()
         own, anyones = latest.get((sender, target)), latest.get(target)
-        if action < 0.25 and own:
+        if action < 0.25 and own and own["body"]:
             post(server, sender, to, f"<body>{step}</body><replace xmlns='{CORRECT}' id='{target}'/>", f"edit{step}")
-            own["body"] = own["body"] and str(step)
+            own["body"] = str(step)
         elif action < 0.5 and anyones:
             post(server, sender, to, reactions(target, step), f"reaction{step}")
             anyones["reactions"][sender] = str(step)
@@ -122,6 +124,32 @@ def test_a_correction_without_an_original_is_one_message(server):
         assert [(one["id"], one["body"]) for one in run] == [("expired", "Second"), ("b", "Between")]
 
 
+def test_a_stanza_id_never_changes_a_later_message_with_the_same_id(server):
+    sender, reader = server.account().jid, server.account().jid
+    for author, to, id, text in ((sender, reader, 1, "Old"), (sender, reader, 2, "Mine"), (sender, reader, 1, "New"),
+                                 (reader, sender, 2, "Yours")):
+        post(server, author, to, f"<body>{text}</body>", id)
+    view = {"archive": reader, "with": sender}
+    old, mine, *_ = (one["stanzaId"] for one in messages(server, view))
+    assert "another message" in refusal(server, "message/edit", archive=reader, id=old, body="Edited")[2]
+    assert "same `id`" in refusal(server, "message/react", **{"from": reader}, to=sender, id=mine, reactions=["👍"])[2]
+    server.call("message/remove", archive=reader, id=old)
+    assert [one["body"] for one in messages(server, view)] == [None, "Mine", "New", "Yours"]
+
+
+@pytest.mark.parametrize("is_room", [False, True])
+def test_a_removed_reaction_leaves_no_message_and_no_earlier_reaction(server, is_room):
+    author, critic = server.account(), server.account()
+    room = light_room(server, author, critic) if is_room else None
+    post(server, author.jid, room or critic.jid, "<body>Poem</body>", "poem")
+    for id, emoji in (("kind", "👍"), ("rude", "💩")):
+        post(server, critic.jid, room or author.jid, reactions("poem", emoji), id)
+    server.call("message/remove", archive=room or author.jid, id="rude")
+    listed = messages(server, {"archive": author.jid, "with": room or critic.jid})
+    assert [(one["body"], one["reactions"]) for one in listed] == [("Poem", [])]
+    assert server.call("inbox/listConversations", user=author.jid)[0]["lastMessage"]["content"]["body"] == "Poem"
+
+
 def test_search_matches_only_the_current_text(start_server, server):
     view = {"archive": server.account().jid, "with": f"nobody@{DOMAIN}"}
     assert refusal(server, "message/list", **view, search="apple")[1] == "disabled"
@@ -133,6 +161,8 @@ def test_search_matches_only_the_current_text(start_server, server):
     post(server, sender, reader, f"<retract xmlns='{RETRACT}' id='2'/><body>apple</body>", "b")
     post(server, sender, reader, f"<body>apple, not pear</body><replace xmlns='{CORRECT}' id='3'/>", "c")
     post(server, reader, sender, reactions("3", "👍"), "d")
+    quotation = "<fallback xmlns='urn:xmpp:fallback:0' for='urn:xmpp:reply:0'><body start='0' end='8'/></fallback>"
+    post(server, reader, sender, f"<body>&gt; apple\nok</body><reply xmlns='urn:xmpp:reply:0' id='2'/>{quotation}", "e")
     view = {"archive": reader, "with": sender}
     found = messages(server, view, search="APPLE")
     assert [(one["id"], one["body"]) for one in found] == [("0", "red apple"), ("4", "Äpple pie"), ("3", "apple, not pear")]
@@ -154,6 +184,7 @@ def test_bad_arguments_get_clear_errors(server):
         ({"before": "nonsense"}, "before is not a cursor"), ({"after": foreign}, "after is not a cursor"),
         ({"before": cursor, "after": cursor}, "exclude each other"), ({"limit": 0}, "between 1 and 250"),
         ({"limit": 251}, "between 1 and 250"), ({"with": None}, "with is required"),
+        ({"with": f"hall@conference.{DOMAIN}/Nick"}, "must not be an occupant"),
     ]:
         status, _, message = refusal(server, "message/list", **view | arguments)
         assert (status, words in message) == (400, True), message
@@ -172,7 +203,7 @@ def test_a_reader_sees_a_room_with_its_own_rights(server, log_in):
 
     def senders(account):
         listed = as_user(account).query("message.list", "messages { sender }", **{"with": room}).value["messages"]
-        assert [one["sender"] for one in messages(server, {"archive": account.jid, "with": room})] == [one["sender"] for one in listed]
+        assert listed == [{"sender": one["sender"]} for one in messages(server, {"archive": account.jid, "with": room})]
         return [one["sender"] for one in listed]
 
     assert senders(member.account) == [f"{room}/Owner", member.account.jid]
@@ -184,8 +215,8 @@ def test_a_stranger_and_another_tenant_read_nothing(server):
     room = light_room(server, alice, bob)
     for to in (room, bob.jid):
         post(server, alice.jid, to, "<body>Secret</body>", "1")
-    assert as_user(bob).query("message.list", "messages { body }", **{"with": alice.jid}).value == {"messages": [{"body": "Secret"}]}
-    assert as_user(stranger).query("message.list", "messages { body }", **{"with": alice.jid}).value == {"messages": []}
+    for user, expected in ((bob, [{"body": "Secret"}]), (stranger, [])):
+        assert as_user(user).query("message.list", "messages { body }", **{"with": alice.jid}).value == {"messages": expected}
     assert as_user(stranger).query("message.list", "messages { body }", **{"with": room}).code
     token = server.create_token("manage", OTHER_DOMAIN)
     for view in ({"archive": room}, {"archive": bob.jid, "with": alice.jid}, {"archive": stranger.jid, "with": room}):

@@ -2,7 +2,7 @@
 from xml.etree.ElementTree import tostring
 
 import pytest
-from meerkat_tests.messages import archive, received, send
+from meerkat_tests.messages import archive, error_of, received, send
 from meerkat_tests.server import DOMAIN, OTHER_DOMAIN
 from meerkat_tests.waiting import eventually
 from support.rooms import light_room, muc_room, refusal
@@ -89,6 +89,28 @@ def test_system_message_comes_from_the_room_even_if_it_is_frozen(server, romeo, 
     assert received(romeo, server.call("message/edit", archive=room, id=id, body="Closed today")["id"]).sender == room
     retraction(romeo, server.call("message/remove", archive=room, id=id)["stanzaId"])
     assert archive(romeo, room) == []
+
+
+@pytest.mark.parametrize("kind", ["muc", "muc_light"])
+def test_author_cannot_correct_a_removed_room_message(server, romeo, juliet, kind):
+    room = room_of_kind(kind, server, juliet, romeo)
+    removed, kept = (send(romeo, room, "<body>Insult</body>", "groupchat") for _ in range(2))
+    received(juliet, kept)
+    server.call("message/remove", archive=room, id=removed)
+    first, second = (send(romeo, room, f"<body>Again</body><replace xmlns='{CORRECT}' id='{id}'/>", "groupchat")
+                     for id in (removed, kept))
+    assert error_of(romeo, first)[1] == "forbidden"
+    received(juliet, second)
+    assert archive(juliet, room) == ["Insult", "Again"]
+
+
+def test_history_has_no_message_that_a_moderator_could_not_name(server, romeo, juliet):
+    room = muc_room(server, juliet.account)
+    juliet.join(room, "Owner")
+    send(juliet, room, "<body>Unsaved</body><no-permanent-store xmlns='urn:xmpp:hints'/>", "groupchat")
+    received(juliet, send(juliet, room, "<body>Saved</body>", "groupchat"))
+    romeo.join(room, "Member")
+    assert [body for body in romeo.bodies() if body] == ["Saved"]
 
 
 def test_only_the_operator_chooses_an_author_and_only_the_owner_moderates(server, romeo, juliet):

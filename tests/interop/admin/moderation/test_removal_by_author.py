@@ -36,6 +36,8 @@ def test_all_messages_of_an_author_leave_a_room_and_then_the_domain(server, log_
     for to, type in ((group, "groupchat"), (hall, "groupchat"), (victim.account.jid, "chat")):
         id = send(spammer, to, "<body>Spam</body>", type)
         received(victim, send(spammer, to, f"<body>Spam, edited</body><replace xmlns='{CORRECT}' id='{id}'/>", type))
+        for name, namespace in (("retract", RETRACT), ("reactions", "urn:xmpp:reactions:0")):
+            received(victim, send(spammer, to, f"<body>Spam, hidden</body><{name} xmlns='{namespace}' id='none'/>", type))
         received(spammer, send(victim, author if type == "chat" else to, "<body>Stop</body>", type))
     send(spammer, offline.jid, "<body>Spam</body><no-permanent-store xmlns='urn:xmpp:hints'/>")
     say(server, spammer.account, outsider.jid, "Spam")
@@ -43,14 +45,15 @@ def test_all_messages_of_an_author_leave_a_room_and_then_the_domain(server, log_
 
     dry = progress(server, author=author, domain=DOMAIN, dryRun=True)
     assert (dry[-1]["messages"], [item["done"] for item in dry]) == (5, [False] * (len(dry) - 1) + [True])
-    assert {group, hall} <= {item["archive"] for item in dry} and "Spam" in archive(victim) and notices(victim) == 0
+    assert {group, hall} <= {item["archive"] for item in dry} and "Spam" in archive(victim)
     assert progress(server, author=author, room=hall, reason="Advertising")[-1]["messages"] == 1
-    assert (archive(victim, hall), archive(victim, group)) == (["Stop"], ["Spam", "Spam, edited", "Stop"])
-    assert server.ctl("message", "removeByAuthor", "--author", author, "--domain", DOMAIN).endswith(f"4 messages of {author} removed")
+    assert archive(victim, hall) == ["Stop"] and "Spam, edited" in archive(victim, group)
+    printed = server.ctl("message", "removeByAuthor", "--author", author, "--domain", DOMAIN)
+    assert printed.endswith(f"4 messages of {author} removed")
     for session, room in ((victim, group), (victim, None), (spammer, None), (log_in(outsider), None)):
         assert not [body for body in archive(session, room) if "Spam" in body]
-    assert "Stop" in archive(victim) and "Spam" not in log_in(offline).bodies()
-    victim.sees(lambda _: notices(victim) >= 5, "a notice for each version in a room, and one in the chat")
+    assert "Stop" in archive(victim) and not any(log_in(offline).bodies())
+    victim.sees(lambda _: notices(victim) >= 3 + 9, "a notice for each stanza in a room, and one in the chat")
     assert progress(server, author=author, domain=DOMAIN)[-1]["messages"] == 0
 
 
@@ -61,6 +64,18 @@ def test_a_deleted_authors_messages_are_removed(server):
     assert progress(server, author=spammer.jid, domain=DOMAIN)[-1]["messages"] == 1
     [message] = server.call("message/list", archive=victim.jid, **{"with": spammer.jid})["messages"]
     assert message["removed"]
+
+
+def test_sender_excludes_notifications_and_a_former_holders_messages(server):
+    former, other = server.account(), server.account()
+    room = light_room(server, former, other)
+    notice = server.call("message/list", archive=room)["messages"][-1]["stanzaId"]
+    assert refusal(server, "message/remove", archive=room, id=notice, sender=former.jid)[0] == 404
+    in_room, in_chat = (say(server, former, to, "Old")["id"] for to in (room, other.jid))
+    server.call("account/removeUser", user=former.jid)
+    server.account(former.user, is_exact=True)
+    assert refusal(server, "message/remove", archive=room, id=in_room, sender=former.jid)[0] == 404
+    assert refusal(server, "message/get", archive=former.jid, id=in_chat, **{"with": other.jid})[0] == 404
 
 
 def test_the_scope_is_required_and_belongs_to_the_caller(server):

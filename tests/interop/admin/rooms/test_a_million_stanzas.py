@@ -31,7 +31,7 @@ def fill(server, room, author, readers):
     count = STANZAS // (READERS + 1)
     with closing(sqlite3.connect(server.data / "meerkat.db")) as database, database:
         database.execute("PRAGMA journal_mode = OFF")
-        rows = database.execute("SELECT time, owners, stanza FROM message WHERE instr(stanza, CAST('NUMBER' AS BLOB)) ORDER BY id").fetchall()
+        rows = [row for row in database.execute("SELECT time, owners, stanza FROM message ORDER BY id") if b"NUMBER" in row[2]]
         copies = ((at, owners, xml.replace(b"NUMBER", b"%d" % number)) for number in range(count) for at, owners, xml in rows)
         database.executemany("INSERT INTO message (time, owners, stanza) VALUES (?, ?, ?)", copies)
     server.start()
@@ -43,7 +43,8 @@ def longest_pause(server, room, bystander, work):
     worker, durations = threading.Thread(target=work), []
     worker.start()
     while worker.is_alive() or not durations:
-        durations.append(timed_call(server, "stanza/sendStanza", stanza(bystander, room, time.time_ns(), "<body>Hello</body>"))[0])
+        message = stanza(bystander, room, time.time_ns(), "<body>Hello</body>")
+        durations.append(timed_call(server, "stanza/sendStanza", message)[0])
     return max(durations)
 
 

@@ -10,6 +10,7 @@ use meerkat_modules::muc::record::RoomRecord;
 use meerkat_modules::{Conversation, ConversationPage, Conversations, LastMessage};
 use meerkat_router::account_cache::AccountInfo;
 use meerkat_services::accounts::AccountError;
+use meerkat_services::conversation::MessageContent;
 use meerkat_services::conversation::reference::{CORRECTION, has_content};
 use meerkat_storage::records::decode;
 use meerkat_storage::rooms::ROOM;
@@ -115,6 +116,9 @@ struct ConversationMessage {
     sender: String,
     /// The current text, unless the message has none or was removed.
     body: Option<String>,
+    /// The current content, as `message list` shows it. Its `body` has no fallback text.
+    #[serde(default)]
+    content: MessageContent,
     timestamp: String,
     edited: bool,
     removed: bool,
@@ -325,6 +329,7 @@ fn describe(
             stanza_id: last.original_stanza_id,
             sender: last.sender.to_string(),
             body: last.stanza.payload.text_of("body", ns::CLIENT),
+            content: MessageContent::of(&last.stanza),
             timestamp: format_utc(conversation.time),
             edited: !removed && last.stanza.payload.has_ns(CORRECTION),
             removed,

@@ -122,9 +122,23 @@ impl<'a> Archive<'a> {
                 .and_then(Archive::offline_queue)
                 .map(|it| it.with(&self.jid)),
         );
-        let is_selected =
-            |it: &StoredEntry| sender.as_ref().is_none_or(|one| it.sender.bare() == *one);
+        let (sender_since, owner_since) = (
+            self.held_since(sender.as_ref()).await?,
+            self.held_since(other.as_ref().map(|_| &self.jid)).await?,
+        );
         for source in &sources {
+            let since = if source.number == self.number {
+                sender_since
+            } else {
+                sender_since.max(owner_since)
+            };
+            let is_selected = |it: &StoredEntry| {
+                let entry = &it.entry;
+                sender
+                    .as_ref()
+                    .is_none_or(|one| entry.author.bare_str() == one.as_str())
+                    && (entry.time >= since || source.router.stanza_ids().is_imported(entry.id))
+            };
             let found = match source.position_of(id).await? {
                 Some(position) => source.at(position).await?.filter(is_selected),
                 None => self.find_by_sender_id(source, id, &is_selected).await?,
@@ -142,6 +156,37 @@ impl<'a> Archive<'a> {
             Code::NotFound,
             format!("the archive of {} has no {why}", self.jid),
         ))
+    }
+
+    /// Returns the time from which the messages of a JID are those of its current account.
+    async fn held_since(&self, jid: Option<&BareJid>) -> Result<Millis, Refusal> {
+        let node = &self.admin.node;
+        let Some(jid) = jid.filter(|_| !node.config().modules.register.inherit_rights) else {
+            return Ok(0);
+        };
+        let account = node.router.store().account(jid).await?;
+        Ok(account.map_or(0, |account| account.created))
+    }
+
+    /// Returns whether either party of a chat has given a later message this ID of a message.
+    pub async fn is_taken_over(&self, message: &MessageHistory, id: &str) -> Result<bool, Refusal> {
+        if id.len() >= UNIQUE_ID_BYTES {
+            return Ok(false);
+        }
+        let filter = ArchiveFilter {
+            after: Some(message.original.entry.id),
+            ..ArchiveFilter::default()
+        };
+        let is_other = |it: &StoredEntry| {
+            it.entry.is_version()
+                && it.entry.has_id(id)
+                && message.versions().all(|own| own.entry.id != it.entry.id)
+        };
+        let source = self
+            .source()
+            .with(&self.source().peer_of(&message.original));
+        let found = self.first(&source, filter, PageEnd::Oldest, id, &is_other);
+        Ok(found.await?.is_some())
     }
 
     /// Returns the message of which `version`, from `source`, is a version.

@@ -47,6 +47,10 @@ impl Conversation {
             let why = "a domain has no archive, so its messages cannot refer to earlier ones";
             return Err(Refusal::new(Code::BadRequest, why));
         }
+        if id.is_empty() {
+            let why = "the ID of the message to refer to must not be empty";
+            return Err(Refusal::new(Code::BadRequest, why));
+        }
         let address = self.address(id);
         let archive = Archive::open(admin, &address.archive).await?;
         let message = archive.find(&address).await?;
@@ -73,6 +77,10 @@ impl Conversation {
             let why = "the message has no `id` to which another could refer";
             Refusal::new(Code::BadRequest, why)
         })?;
+        if !self.is_room && archive.is_taken_over(&message, &id).await? {
+            let why = "a later message has the same `id`, so clients could not tell which is meant";
+            return Err(Refusal::new(Code::BadRequest, why));
+        }
         // In a room this is the occupant's JID, which does not reveal the real one.
         let author = original.stanza.from.as_ref().map(Jid::to_string);
         Ok(TargetMessage {

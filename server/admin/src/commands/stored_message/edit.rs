@@ -85,6 +85,9 @@ fn correction(message: &MessageHistory, body: &str) -> Result<Stanza, Refusal> {
         _ if message.is_removed() => "was removed",
         _ if stanza.payload.children().any(is_encrypted) => "is encrypted",
         _ if is_empty || is_retraction(&stanza) => "has no text",
+        _ if message.is_id_reused => {
+            "has an `id` that its author has since given to another message"
+        }
         None => "has no `id` to which a correction could refer",
         Some(id) => {
             stanza.payload.retain(is_repeated);

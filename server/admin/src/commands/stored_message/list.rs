@@ -207,8 +207,14 @@ impl<'a> View<'a> {
         let router = &admin.node.router;
         let owner = args::owner(&arguments.archive)?;
         let with = arguments.with.as_deref().map(args::address).transpose()?;
-        let with = with.as_ref().map(Jid::bare);
         let bad = |why: &str| Err(Refusal::new(Code::BadRequest, why));
+        if with
+            .as_ref()
+            .is_some_and(|it| it.is_full() && router.has_rooms_at(it.domain()))
+        {
+            return bad("with must not be an occupant; private messages in rooms are not listed");
+        }
+        let with = with.as_ref().map(Jid::bare);
         if router.has_rooms_at(owner.domain()) {
             return match with {
                 None => View::of_room(admin, owner, admin.user.clone()).await,
@@ -224,8 +230,6 @@ impl<'a> View<'a> {
         };
         let archive = Archive::open(admin, owner.as_str()).await?;
         if router.has_rooms_at(with.domain()) {
-            // A tenant could otherwise read any open room of another, in its own user's name.
-            admin.check_tenant_reach(&owner.jid(), &with.jid()).await?;
             return View::of_room(admin, with, Some(owner)).await;
         }
         Ok(View {

@@ -12,6 +12,7 @@ mod remove_by_author;
 use std::fmt;
 
 use meerkat_modules::muc::operator;
+use meerkat_services::conversation::MessageContent;
 use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
 use xmpp_core::{BareJid, Jid, ns};
@@ -140,6 +141,9 @@ struct MessageDetails {
     type_: String,
     /// The current text. A removed message has none.
     body: Option<String>,
+    /// The current content, as `list` shows it. Its `body` has no fallback text.
+    #[serde(default)]
+    content: MessageContent,
     /// The texts that edits have replaced, oldest first.
     earlier_bodies: Vec<String>,
     /// The time at which the server received the message, in RFC 3339 format.
@@ -193,6 +197,7 @@ async fn get(admin: &Admin, address: MessageAddress) -> Result<MessageDetails, R
     } else {
         None
     };
+    let current = (!message.is_removed()).then(|| message.latest());
     let earlier = message.versions().take(message.corrections.len());
     Ok(MessageDetails {
         stanza_id: archive.stanza_id(original),
@@ -206,11 +211,12 @@ async fn get(admin: &Admin, address: MessageAddress) -> Result<MessageDetails, R
             .as_str()
             .unwrap_or("normal")
             .to_owned(),
-        body: text(message.latest()).filter(|_| !message.is_removed()),
+        body: current.and_then(text),
         earlier_bodies: earlier
             .filter(|_| !message.is_removed())
             .filter_map(text)
             .collect(),
+        content: current.map_or_else(MessageContent::default, |it| MessageContent::of(&it.stanza)),
         timestamp: format_utc(original.saved.time),
         stanza: stanza::xml(published.as_ref().unwrap_or(&original.stanza)),
         edited: !message.corrections.is_empty(),

@@ -24,7 +24,7 @@ use crate::{Admin, Code, Refusal};
 const ANNOUNCED_CORRECTIONS: usize = 16;
 /// Fallback Indication (XEP-0428).
 const FALLBACK: &str = "urn:xmpp:fallback:0";
-const FALLBACK_TEXT: &str = "An administrator has removed a previous message";
+pub(super) const FALLBACK_TEXT: &str = "An administrator has removed a previous message";
 
 /// The result of `remove`.
 #[derive(Serialize, Deserialize)]
@@ -174,8 +174,10 @@ pub(super) fn retraction(
     reason: Option<&str>,
 ) -> Result<Stanza, Refusal> {
     let (admin, original) = (archive.admin, &message.original);
+    // With a reused ID, clients would remove the later message.
     let target = message
         .client_id()
+        .filter(|_| !message.is_id_reused)
         .unwrap_or_else(|| archive.stanza_id(original));
     let text = match reason {
         Some(reason) => format!("{FALLBACK_TEXT}: {reason}"),

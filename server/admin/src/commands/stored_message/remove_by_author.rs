@@ -4,12 +4,13 @@
 use std::collections::HashSet;
 
 use meerkat_modules::muc::related::RelatedStanzas;
+use meerkat_services::conversation::content::reactions_of;
 use meerkat_services::conversation::reference::is_tombstone;
 use meerkat_services::conversation::{MessageSource, ScanBudget, ScanError};
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{AccountPager, MessageId};
 use serde::{Deserialize, Serialize};
-use xmpp_core::BareJid;
+use xmpp_core::{BareJid, ns};
 
 use super::archive::{Archive, MessageHistory, StoredEntry};
 use super::remove;
@@ -50,7 +51,7 @@ pub struct RemoveByAuthor {
 #[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
 pub(super) struct RemovalProgress {
-    /// The number of messages so far. Edits are removed too, and are not counted.
+    /// The number of messages so far. Edits and reactions are removed too, and are not counted.
     messages: u64,
     /// The number of archives that were searched so far.
     archives: u64,
@@ -195,7 +196,7 @@ impl Removal<'_, '_> {
                 }
             };
             let is_authors = |it: &StoredEntry| {
-                it.entry.is_version() && it.entry.author.bare_str() == self.author.as_str()
+                it.entry.author.bare_str() == self.author.as_str() && is_removable(it)
             };
             if let Some(version) = source.parse(saved).filter(is_authors) {
                 Box::pin(self.remove_version(archive, version)).await?;
@@ -225,7 +226,7 @@ impl Removal<'_, '_> {
         if is_tombstone(&version.stanza) || !self.seen.insert(entry.id) {
             return Ok(());
         }
-        let is_counted = is_message && entry.is_shown();
+        let is_counted = is_message && entry.is_version() && entry.is_shown();
         if !self.is_dry_run {
             self.erase(archive, version, is_counted).await?;
         }
@@ -252,16 +253,19 @@ impl Removal<'_, '_> {
             };
         }
         let mut copies = vec![version.clone()];
+        let mut is_undelivered = is_queued(archive, &version).await?;
         if let Some(other) = archive
             .other_party(archive.source().peer_of(&version))
             .await?
         {
             copies.extend(other.copy_of(&version).await?);
+            is_undelivered |= is_queued(&other, &version).await?;
         }
         let message = MessageHistory::of(version);
         let retraction = remove::retraction(archive, &message, self.reason)?;
         remove::write_tombstones(self.admin, copies, &retraction).await?;
-        if is_announced {
+        // Notices of messages that no client has received would only fill the offline queue.
+        if is_announced && !is_undelivered {
             // A recipient who rejects the notice learns of the removal from its archive.
             remove::notify(self.admin, &message.original, retraction).await?;
         }
@@ -289,4 +293,21 @@ impl Removal<'_, '_> {
         };
         self.items.send(progress).await
     }
+}
+
+/// Returns true for a version, a reaction, and the fallback text of any other reference, which older
+/// clients show. This server's own notices stay.
+fn is_removable(stored: &StoredEntry) -> bool {
+    let body = stored.stanza.payload.text_of("body", ns::CLIENT);
+    let is_notice = body.is_some_and(|body| body.starts_with(remove::FALLBACK_TEXT));
+    stored.entry.is_version()
+        || (stored.entry.has_content && !is_notice)
+        || reactions_of(&stored.stanza).is_some_and(|emoji| !emoji.is_empty())
+}
+
+async fn is_queued(archive: &Archive<'_>, version: &StoredEntry) -> Result<bool, Refusal> {
+    Ok(match archive.offline_queue() {
+        Some(queue) => queue.at(version.entry.id).await?.is_some(),
+        None => false,
+    })
 }

@@ -20,14 +20,16 @@ use meerkat_router::hooks::registry::{Module, RegistryBuilder};
 use meerkat_router::hooks::{MaybeReady, OnReceived, OnSent, RoutedStanza, Verdict};
 use meerkat_router::removal::Removal;
 use meerkat_router::{Router, retry_later_error};
-use meerkat_services::conversation::reference::{Reference, is_retraction, may_be_edit};
+use meerkat_services::conversation::reference::{
+    Reference, is_retraction, is_tombstone, may_be_edit,
+};
 use meerkat_services::conversation::{
-    Author, MessageSource, ScanBudget, SourceKind, StoredEntry, VersionSearch, erase,
+    Author, MessageSource, ScanBudget, SourceKind, StoredEntry, VersionSearch, erase, removed_error,
 };
 use meerkat_storage::{MessageId, RemoteJidHash, StoreError};
 use tokio::sync::Semaphore;
 use tokio::time::{sleep, timeout};
-use xmpp_core::{Element, Kind, StanzaError, Type, date, ns};
+use xmpp_core::{Element, Kind, Stanza, StanzaError, Type, date, ns};
 
 use former_holder::FormerHolders;
 
@@ -93,7 +95,7 @@ impl OnReceived for Retractions {
         routed: &'a mut RoutedStanza,
         router: &'a Arc<Router>,
     ) -> MaybeReady<'a, Verdict> {
-        if !is_remote_retraction(routed) {
+        if !is_remote_edit(routed, router) {
             return MaybeReady::Now(Verdict::Pass);
         }
         MaybeReady::later(async move {
@@ -105,11 +107,20 @@ impl OnReceived for Retractions {
     }
 }
 
-/// Returns whether this is a retraction from a remote sender. That of a local sender is applied
-/// when it is sent, and not again when it is received.
+/// Returns whether this is a retraction from a remote sender, or its correction of a message that may be
+/// removed. Those of a local sender are applied when they are sent, and not again when received.
 #[inline]
-pub fn is_remote_retraction(routed: &RoutedStanza) -> bool {
-    routed.sender_account.is_none() && is_retraction(&routed.stanza)
+pub fn is_remote_edit(routed: &RoutedStanza, router: &Router) -> bool {
+    let stanza = &routed.stanza;
+    routed.sender_account.is_none()
+        && (is_retraction(stanza) || (may_be_edit(stanza) && has_removals(stanza, router)))
+}
+
+/// Returns whether this node remembers the removal of a message from the stanza's sender. Other
+/// corrections need no search.
+fn has_removals(edit: &Stanza, router: &Router) -> bool {
+    let from = edit.from.as_ref();
+    from.is_some_and(|from| router.removals().has_any_from(from.bare_str(), 0))
 }
 
 impl Retractions {
@@ -160,7 +171,7 @@ impl Retractions {
             }
             _ => !is_correction,
         };
-        if !needs_search {
+        if !needs_search && !has_removals(edit, router) {
             return Ok(Verdict::Pass);
         }
         until_in_order(routed).await?;
@@ -190,7 +201,15 @@ impl Retractions {
             return Ok(Verdict::Refuse(StanzaError::forbidden().with_text(reason)));
         }
         if is_correction {
-            return Ok(Verdict::Pass);
+            let is_removed = versions
+                .values()
+                .next()
+                .is_some_and(|it| is_tombstone(&it.stanza));
+            return Ok(if is_removed {
+                Verdict::Refuse(removed_error())
+            } else {
+                Verdict::Pass
+            });
         }
         let retracted = Element::new("retracted", ns::RETRACTION)
             .attr_opt("id", edit.id.as_deref())

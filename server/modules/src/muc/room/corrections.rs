@@ -4,8 +4,10 @@
 use std::collections::BTreeMap;
 
 use meerkat_router::StanzaIds;
-use meerkat_services::conversation::reference::{CORRECTION, KEEP_UNREAD};
-use meerkat_services::conversation::{Author, Entry, ScanBudget, Timeline};
+use meerkat_services::conversation::reference::{CORRECTION, KEEP_UNREAD, MAX_KEPT_ID_BYTES};
+use meerkat_services::conversation::{
+    Author, Entry, EntryKind, ScanBudget, Timeline, removed_error,
+};
 use meerkat_storage::StoreError;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use xmpp_core::{BareJid, Element, StanzaError, ns};
@@ -13,11 +15,10 @@ use xmpp_core::{BareJid, Element, StanzaError, ns};
 use super::{Actor, Room};
 use crate::muc::authorship::account_number;
 use crate::muc::log::{Mark, Message};
-use crate::muc::related::{RelatedStanzas, archive_of};
+use crate::muc::related::{RelatedStanzas, archive_of, may_correct_removed};
 use crate::muc::store_unavailable;
+use crate::muc::wire::{Action, Request};
 
-/// A tombstone omits a longer ID, so that it cannot carry text in one.
-const ID_BYTES: usize = 256;
 /// Maximum number of accounts whose corrections are known to need no check.
 const MAX_SOLE_AUTHORS: usize = 1_024;
 
@@ -34,9 +35,28 @@ pub struct Version {
 type Candidates = BTreeMap<Mark, Version>;
 
 impl Room {
+    /// Rejects a correction of a removed message, or of another account's.
+    pub(super) async fn check_correction(
+        &mut self,
+        actor: &Actor,
+        replace: &Element,
+        request: &Request,
+    ) -> Result<(), StanzaError> {
+        if let (Action::Stanza(stanza), Some(id)) = (&request.action, replace.attribute("id"))
+            && may_correct_removed(stanza, &self.jid, &self.router)
+        {
+            let related = RelatedStanzas::of(stanza).unwrap_or_else(RelatedStanzas::none);
+            let original = self.find_own(&actor.jid.bare(), id, &related).await?;
+            if original.is_some_and(|original| original.is_retraction) {
+                return Err(removed_error());
+            }
+        }
+        self.check_former_author(actor, replace).await
+    }
+
     /// Rejects a correction of a message that a deleted account with the sender's name has written.
     /// Clients that see real JIDs could not tell the two accounts apart.
-    pub(super) async fn check_correction(
+    async fn check_former_author(
         &mut self,
         actor: &Actor,
         replace: &Element,
@@ -65,7 +85,7 @@ impl Room {
         }
         let related = self.search_recent(id, Some(&sender)).await?;
         match self.find_own(&sender, id, &related).await? {
-            Some(original) => self.check_author(actor, &original, "correct").await,
+            Some(original) => self.check_author(actor, &original.emptied, "correct").await,
             None => Ok(()),
         }
     }
@@ -111,7 +131,7 @@ impl Room {
         sender: &BareJid,
         id: &str,
         related: &RelatedStanzas,
-    ) -> Result<Option<Message>, StanzaError> {
+    ) -> Result<Option<Version>, StanzaError> {
         let candidates = self.candidates(sender, related).await;
         let candidates = candidates.map_err(store_unavailable)?;
         let author = Author::account(sender);
@@ -125,9 +145,7 @@ impl Room {
             found.map(|message| message.original.id)
         };
         let mut versions = candidates.into_values();
-        Ok(versions
-            .find(|it| Some(it.entry.id) == original)
-            .map(|it| it.emptied))
+        Ok(versions.find(|it| Some(it.entry.id) == original))
     }
 
     async fn candidates(
@@ -187,11 +205,16 @@ impl Room {
         let is_retraction = payload.has_ns(ns::RETRACTION) && !payload.has("body", ns::CLIENT);
         let links = [("origin-id", ns::STANZA_ID), ("replace", CORRECTION)].map(|(name, of)| {
             let id = payload.attribute_of(name, of, "id");
-            Some(Element::new(name, of).attr("id", id.filter(|id| id.len() <= ID_BYTES)?))
+            Some(Element::new(name, of).attr("id", id.filter(|id| id.len() <= MAX_KEPT_ID_BYTES)?))
         });
         payload.retain(|child| child.ns == ns::OCCUPANT_ID);
         if entry.keeps_unread {
             payload.push(&Element::new("keep-unread", KEEP_UNREAD));
+        }
+        if let EntryKind::Reference(reference) = &entry.kind
+            && let Some(remainder) = reference.remainder()
+        {
+            payload.push(&remainder);
         }
         links.iter().flatten().for_each(|link| payload.push(link));
         Version {

@@ -59,7 +59,7 @@ impl Room {
                 && let Some(replace) = message.stanza.payload.get("replace", CORRECTION)
             {
                 let actor = self.actor(request);
-                let checked = Box::pin(self.check_correction(&actor, &replace)).await;
+                let checked = Box::pin(self.check_correction(&actor, &replace, request)).await;
                 outcome = checked.and(outcome);
             }
             if let (Ok(Some(message)), Some(key)) = (&outcome, &request.key) {
@@ -309,13 +309,12 @@ impl Room {
     }
 
     pub(super) fn add_to_history(&mut self, message: &Arc<Message>) {
-        let payload = &message.stanza.payload;
-        let is_visible = payload.has("body", ns::CLIENT) || is_retraction(&message.stanza);
-        if let Some(history) = self
-            .history
-            .as_mut()
-            .filter(|_| is_visible && !forbids_storing(&message.stanza))
-        {
+        let stanza = &message.stanza;
+        let is_visible = reference::has_content(stanza) || is_retraction(stanza);
+        // In a room with an archive, an unsaved message has no ID by which it could be moderated.
+        let is_kept =
+            !forbids_storing(stanza) && (message.mark.unsaved == 0 || !self.is_archived());
+        if let Some(history) = self.history.as_mut().filter(|_| is_visible && is_kept) {
             history.push(message.clone());
             history.keep_last(self.record.config.history);
         }

@@ -47,7 +47,9 @@ impl Room {
         let id = query.attribute("id").ok_or_else(missing)?;
         let is_selected = |message: &Message| {
             let sender = query.attribute(ONLY_SENDER).filter(|_| actor.is_operator);
-            sender.is_none_or(|sender| message.sender.bare_str() == sender)
+            // The author of a notification is the room, not the user who caused it.
+            let room = message.stanza.from.as_ref().filter(|from| from.is_bare());
+            sender.is_none_or(|sender| room.unwrap_or(&message.sender).bare_str() == sender)
         };
         let original = self.find_message(id).await?.filter(is_selected);
         let original = original.ok_or_else(missing)?;

@@ -70,7 +70,7 @@ impl Room {
     ) -> Result<Option<Message>, StanzaError> {
         match self.find_message(id).await? {
             // Some clients refer to the ID that they assigned, as in a one-to-one chat.
-            None => self.find_own(&actor.jid.bare(), id, related).await,
+            None => Ok((self.find_own(&actor.jid.bare(), id, related).await?).map(|it| it.emptied)),
             found => Ok(found),
         }
     }

@@ -49,14 +49,10 @@ impl MessageContent {
                 let range = Element::new("body", FALLBACK)
                     .attr("start", start.to_string())
                     .attr("end", text.chars().count().to_string());
-                let fallback = |namespace| {
-                    Element::new("fallback", FALLBACK)
-                        .attr("for", namespace)
-                        .child(range.clone())
-                };
-                let mut children = vec![body(&text), fallback(FILE_SHARING), fallback(OOB)];
+                let fallback = Element::new("fallback", FALLBACK).attr("for", FILE_SHARING);
+                // With XEP-0066 too, Converse would show each picture twice.
+                let mut children = vec![body(&text), fallback.child(range)];
                 children.extend(files.iter().enumerate().map(shared_file));
-                children.extend(files.iter().map(linked_file));
                 children
             }
         }
@@ -90,7 +86,13 @@ fn shared_file((index, file): (usize, &Attachment)) -> Element {
 }
 
 fn shared_media(file: &Attachment) -> Element {
-    let reference = || Element::new("reference", REFERENCE).attr("type", "data");
+    // Converse takes any reference for a mention, by default at 0, and then prints the URL below the
+    // picture. It skips an empty range at the end of the body, which is the URL.
+    let end = file.url.chars().count().to_string();
+    let reference = || {
+        let reference = Element::new("reference", REFERENCE).attr("type", "data");
+        reference.attr("begin", &end).attr("end", &end)
+    };
     let source = reference().attr("uri", &file.url);
     reference().child(
         Element::new("media-sharing", MEDIA_SHARING)
