@@ -15,9 +15,10 @@ def cluster_settings(names):
 
 
 @contextmanager
-def running_cluster(tmp_path_factory, names=("node0@127.0.0.1", "node1@127.0.0.1", "node2@127.0.0.1")):
+def running_cluster(tmp_path_factory, names=("node0@127.0.0.1", "node1@127.0.0.1", "node2@127.0.0.1"), settings=None):
     """Starts the nodes at the same time, for a fixture of any scope."""
-    servers = [Server(tmp_path_factory.mktemp("node"), {"cluster": cluster}) for cluster in cluster_settings(names)]
+    servers = [Server(tmp_path_factory.mktemp("node"), {**(settings or {}), "cluster": cluster})
+               for cluster in cluster_settings(names)]
     with ExitStack() as running:
         for server in servers:
             running.callback(server.stop)
