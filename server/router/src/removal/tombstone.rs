@@ -11,7 +11,7 @@ use crate::session::Delivery;
 use crate::storable::FASTENING;
 use crate::{StanzaIds, forwarded};
 
-const CORRECTION: &str = "urn:xmpp:message-correct:0";
+pub(crate) const CORRECTION: &str = "urn:xmpp:message-correct:0";
 /// Flexible Offline Message Retrieval (XEP-0013).
 const FLEXIBLE_OFFLINE: &str = "http://jabber.org/protocol/offline";
 
