@@ -4,6 +4,7 @@
 use meerkat_base::future::Fut;
 use meerkat_router::stanza_error;
 use meerkat_router::storable::LIGHT_AFFILIATIONS;
+use meerkat_services::conversation::reference::CORRECTION;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{MessageId, StoreError, StoredMessage};
 use xmpp_core::{Jid, Stanza, StanzaError};
@@ -73,14 +74,15 @@ impl Conversations<'_> {
         }
         let (stanza_ids, by) = (self.router.stanza_ids(), self.archive_jid(conversation));
         let original_id = if original.id == shown.id {
-            stanza.id.clone()
+            id_before_corrections(&stanza)
         } else {
-            Stanza::read(&original.stanza).ok().and_then(|read| read.id)
+            let read = Stanza::read(&original.stanza).ok();
+            read.as_ref().and_then(id_before_corrections)
         };
         Ok(Some(LastMessage {
             stanza,
             stanza_id: stanza_ids.of(by, archive, shown),
-            original_id: original_id.as_deref().map(str::to_owned),
+            original_id,
             original_stanza_id: stanza_ids.of(by, archive, original),
             sender,
         }))
@@ -110,4 +112,11 @@ impl Conversations<'_> {
         };
         Some((stanza.with_to(own.jid()), sender))
     }
+}
+
+/// Returns the `id` of a message's oldest version, which is a correction if the original has expired.
+fn id_before_corrections(oldest: &Stanza) -> Option<String> {
+    let corrected = oldest.payload.attribute_of("replace", CORRECTION, "id");
+    let id = corrected.as_deref().or(oldest.id.as_deref());
+    id.map(str::to_owned)
 }
