@@ -202,9 +202,9 @@ class Model:
         rows = []
         for peer in self.peers(account):
             messages, position = self.read(account, peer)
-            messages = [one for one in messages if one.first.kind != "membership" or account in one.first.members]
-            unread = [one for one in messages
+            counted = [one for one in messages if one.first.kind != "membership" or account in one.first.members]
+            unread = [one for one in counted
                       if one.first.number > position and not one.original.was_removed and one.first.cause != account]
             if messages and (account, peer) not in self.blocks:
-                rows.append((peer, len(unread), messages[-1]))
+                rows.append((peer, len(unread), (counted or messages)[-1]))
         return sorted(rows, key=lambda row: -row[2].first.number)
