@@ -20,9 +20,10 @@ try {
     await sees(page, "has removed a message", `${view} .retraction`);
     await sees(page, "Ben", `${view} .mention`);
     for (const name of ["alone", "captioned"]) await page.waitForSelector(`${view} img.chat-image[src$="/${name}.png"]`);
+    assert.equal((await page.$$(`${view} img.chat-image`)).length, 2);
     const texts = await page.$$eval(`${view} .chat-msg`, (messages) => messages.map((message) => message.innerText.trim()));
     // A message with only custom data has no row.
-    const wanted = [/Dinner\?\s+👍\s+1$/, /^$|alone\.png$/, /Caption$/, /Dinner\?\s+Reply$/, /Ben,hello$/, /Order$/, /Typo$/, /removed a message$/, /End$/];
+    const wanted = [/Dinner\?\s+👍\s+1$/, /^$/, /Caption$/, /Dinner\?\s+Reply$/, /Ben,hello$/, /Order$/, /Typo$/, /removed a message$/, /End$/];
     assert.equal(texts.length, wanted.length, texts.join("|"));
     for (const [row, pattern] of wanted.entries()) assert.match(texts[row], pattern);
   }
