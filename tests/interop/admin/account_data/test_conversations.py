@@ -128,7 +128,8 @@ def test_edits_and_retractions_of_a_client(talk):
     talk.write("secret two", f"<replace xmlns='urn:xmpp:message-correct:0' id='{message['id']}'/>")
     entry = talk.entry()
     assert entry["unread"] == 1
-    assert entry["lastMessage"] | {"stanza": ""} == before | {"stanza": "", "body": "secret two", "edited": True}
+    changes = {"body": "secret two", "content": before["content"] | {"body": "secret two"}, "edited": True}
+    assert entry["lastMessage"] | {"stanza": ""} == before | {"stanza": ""} | changes
     talk.write("fallback", f"<retract xmlns='urn:xmpp:message-retract:1' id='{talk.reference(message)}'/>")
     entry = talk.entry()
     assert entry["unread"] == 0 and "secret" not in str(entry)

@@ -147,7 +147,8 @@ def test_stanza_id_names_one_of_two_messages_with_the_same_id(server, log_in):
     first = server.call("stanza/getLastMessages", caller=sender.jid)["stanzas"][0]
     server.call("message/remove", archive=sender.jid, id=first["stanza_id"])
     offline = log_in(recipient)
-    retraction(offline, "a&b")
+    # With the `id`, a client would remove the second message.
+    retraction(offline, first["stanza_id"])
     assert "Second" in offline.bodies() and "First" not in offline.bodies()
     server.call("stanza/sendStanza", stanza=stanza, **{"from": server.account().jid})
     assert "several senders" in refusal(server, "message/remove", archive=recipient.jid, id="a&b")[2]

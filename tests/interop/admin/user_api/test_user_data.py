@@ -64,7 +64,8 @@ def test_a_user_reads_and_marks_only_its_own_conversations(server, alice, bob):
 
     api = as_user(alice)
     fields = "with kind name options { key value } unread box mutedUntil cursor"
-    last = "lastMessage { id stanzaId sender body timestamp edited removed stanza }"
+    content = "content { body attachments { url } replyTo { id } mentions { jid } data encrypted }"
+    last = f"lastMessage {{ id stanzaId sender body {content} timestamp edited removed stanza }}"
     [chat] = api.query("inbox.listConversations", f"{fields} {last}", limit=1).value
     [group] = api.query("inbox.listConversations", f"{fields} {last}", after=chat["cursor"], unreadOnly=True).value
     expected = server.call("inbox/listConversations", user=alice.jid)
