@@ -70,7 +70,7 @@ STORM_TESTS = {"cluster/simulation": [""], "tests/access": ["_the_model_on_"],
 LONGEST = {
     # A job that needs more than one core must be first, or it finds room only at the end, and runs alone.
     "federation": 1.5, "cluster": 0.5, "nodes": 1, "meerkat_modules": 1, "meerkat_backends": 0.5,
-    "interop": 0.5, "admin": 1, "kafka": 0.5, "outages": 0.5, "stores": 1, "postgres": 1, "scenarios": 1,
+    "interop": 0.5, "admin": 0.5, "kafka": 0.5, "outages": 0.5, "stores": 1, "postgres": 1, "scenarios": 1,
     "helm": 1, "guides": 1, "failover": 0.5, "chaos": 1,
     "migration": 1, "meerkatctl": 1, "compat": 1, "chart": 1, "cold": 1, "count": 1, "access": 1, "redis": 0.5,
     "store_faults": 0.5, "stub": 0.25, "phones": 0.25, "postgres-interop": 0.5,
