@@ -119,8 +119,10 @@ pub fn has_content(stanza: &Stanza) -> bool {
         ("encrypted", ns::OMEMO | ns::OMEMO_LEGACY) => {
             memchr::memmem::find(child.raw(), b"<payload").is_some()
         }
-        ("encryption", ns::ENCRYPTION)
-        | ("openpgp", ns::OPENPGP)
+        ("encryption", ns::ENCRYPTION) => {
+            !stanza.payload.has_ns(ns::OMEMO) && !stanza.payload.has_ns(ns::OMEMO_LEGACY)
+        }
+        ("openpgp", ns::OPENPGP)
         | ("x", "jabber:x:oob")
         | ("file-sharing", "urn:xmpp:sfs:0")
         | ("json", "urn:xmpp:json:0")

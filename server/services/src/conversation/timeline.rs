@@ -321,6 +321,13 @@ mod tests {
     }
 
     #[test]
+    fn key_transport_is_not_a_message() {
+        let xml = "<message><encrypted xmlns='urn:xmpp:omemo:2'><header/></encrypted>\
+            <encryption xmlns='urn:xmpp:eme:0' namespace='urn:xmpp:omemo:2'/></message>";
+        assert_eq!(EntryKind::of(&Stanza::read(xml.as_bytes()).unwrap()), None);
+    }
+
+    #[test]
     fn marker_with_content_is_more_than_a_confirmation() {
         let marker = displayed("1");
         assert!(is_only_confirmation(marker.as_bytes()));
