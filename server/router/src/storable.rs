@@ -13,6 +13,8 @@ pub const FASTENING: &str = "urn:xmpp:fasten:0";
 pub const FORWARDED_MENTIONS: &str = "urn:xmpp:mmn:0";
 /// MUC Light's changes of affiliations, and their notifications.
 pub const LIGHT_AFFILIATIONS: &str = "urn:xmpp:muclight:0#affiliations";
+/// The elements that rooms add for their own use, and never send to a client.
+pub const ROOM_INTERNAL: &str = "urn:meerkat:room";
 /// The namespaces that apps display without a body.
 const VISIBLE_CONTENT: [&str; 9] = [
     ns::OMEMO,

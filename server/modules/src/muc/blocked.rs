@@ -6,6 +6,7 @@
 use std::sync::Arc;
 
 use meerkat_router::account_cache::AccountInfo;
+use meerkat_router::removal::is_plain_retraction;
 use meerkat_router::session::Session;
 use meerkat_services::conversation::sender_in_room;
 use xmpp_core::{Jid, Stanza};
@@ -55,6 +56,8 @@ impl BlockedAuthors {
         sender.bare_str() != self.reader.bare_str()
             && is_from_occupant
             && (self.account.denies_stanza(resource, stanza)
-                || (self.sees_real_jids && self.account.hides_author(resource, sender)))
+                || (self.sees_real_jids
+                    && self.account.hides_author(resource, sender)
+                    && !is_plain_retraction(stanza)))
     }
 }

@@ -27,7 +27,7 @@ use super::affiliation::{self, Affiliation};
 use super::link::EstimateSize;
 use super::occupant;
 
-pub(super) const STORED: &str = "urn:meerkat:room";
+pub(super) const STORED: &str = meerkat_router::storable::ROOM_INTERNAL;
 const LOG_MESSAGES: usize = 1_000;
 const LOG_BYTES: usize = 1 << 20;
 /// How long a message counts as recent. Exceeds the period in which a request can be retried.

@@ -5,6 +5,7 @@ use xmpp_core::{Jid, Kind, Stanza, Type, ns};
 use super::AccountInfo;
 use super::privacy::Traffic;
 use crate::forwarded;
+use crate::removal::is_plain_retraction;
 use crate::storable::FORWARDED_MENTIONS;
 
 impl AccountInfo {
@@ -55,7 +56,8 @@ fn named_author(stanza: &Stanza) -> Option<Jid> {
     }
     if stanza.type_ == Type::Groupchat {
         let nick = stanza.from.as_ref()?.resource()?;
-        return nick.contains('@').then(|| Jid::parse(nick).ok())?;
+        let is_named = nick.contains('@') && !is_plain_retraction(stanza);
+        return is_named.then(|| Jid::parse(nick).ok())?;
     }
     if let Some(x) = stanza.payload.get("x", ns::MUC_USER) {
         let mediated = x

@@ -17,6 +17,8 @@ class Entry:
     members: tuple[str, ...] = ()
     cause: str | None = None
     was_removed: bool = False
+    # An operator's notice of a removal, which reaches those who have blocked the author.
+    is_notice: bool = False
     # A removal does not find a version that was purged before (delivery: removed-stays-removed).
     is_beyond_recall: bool = False
     # The server chooses the time, and the stanza ID in each archive.
@@ -104,6 +106,9 @@ class Model:
     def is_blocked_between(self, one, other):
         return bool({(one, other), (other, one)} & self.blocks)
 
+    def is_hidden_in_room(self, account, entry):
+        return (account, entry.author) in self.blocks and not entry.is_notice
+
     def peers(self, account):
         rooms = [self.muc, self.light] if account in self.light_members else [self.muc]
         return [other for other in self.accounts if other != account] + rooms
@@ -116,7 +121,7 @@ class Model:
             self.archives[entry.room].append(entry)
             for session in self.sessions:
                 is_present = session.is_occupant if entry.room == self.muc else session.account in self.light_members
-                is_hidden = (session.account, entry.author) in self.blocks
+                is_hidden = self.is_hidden_in_room(session.account, entry)
                 if is_present and (session.is_asleep or not is_hidden):
                     session.due.append(Delivery(entry, is_optional=is_hidden))
             return
@@ -168,13 +173,13 @@ class Model:
         self.blocks ^= {(account, other)}
         for session in self.sessions:
             if session.account == account:
-                for delivery in session.due:
-                    delivery.is_optional |= delivery.entry.author == other and bool(delivery.entry.room)
+                for one in session.due:
+                    one.is_optional |= one.entry.author == other and bool(one.entry.room) and not one.entry.is_notice
 
     def archive(self, account, peer):
         """Returns the stanzas of a conversation that `account` can read."""
         if self.is_room(peer):
-            return [entry for entry in self.archives[peer] if (account, entry.author) not in self.blocks]
+            return [entry for entry in self.archives[peer] if not self.is_hidden_in_room(account, entry)]
         return [entry for entry in self.archives[account] if entry.peer_of(account) == peer]
 
     def read(self, account, peer):

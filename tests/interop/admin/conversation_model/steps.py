@@ -148,7 +148,7 @@ async def remove(world, where, is_on_its_way=False):
     if target.room:
         versions = [one for one in reversed(model.archives[peer]) if one.kind in ("text", "edit") and one.original is target]
     for version in versions:
-        notice = model.entry("retraction", author, room=target.room, recipient=target.recipient, target=version)
+        notice = model.entry("retraction", author, room=target.room, recipient=target.recipient, target=version, is_notice=True)
         model.post(notice, is_forced=True)
     world.call("message/remove", archive=target.room or account, id=stanza_id(model, account, peer, message))
     return {account, peer}
