@@ -126,7 +126,12 @@ def test_events_reach_rabbitmq_across_a_crash_of_the_broker(tmp_path, start_serv
         RabbitMq(tmp_path / "rabbitmq", ports[5672], mapper) as broker,
     ):
         server = start_server(example.settings)
-        romeo, juliet = log_in(server.account("romeo")), log_in(server.account("juliet"))
+        romeo = log_in(server.account("romeo"))
+        wait_until_drained(server)
+        # RabbitMQ 3.10 can lose a durable queue if it is killed just after the declaration.
+        broker.stop()
+        broker.start()
+        juliet = log_in(server.account("juliet"))
         romeo.say(juliet.account.jid, "before the crash")
         juliet.hears("before the crash")
         wait_until_drained(server)
