@@ -59,6 +59,9 @@ impl RemoteJidHash {
 pub struct ArchiveFilter {
     /// Matches messages from or to this JID.
     pub with: Option<RemoteJidHash>,
+    /// Matches messages from or to any of these JIDs, in one pass over the owner's archive. It must not
+    /// be combined with `with`, `ids` or `text`.
+    pub with_any: Option<Vec<RemoteJidHash>>,
     /// Matches messages saved at or after this time.
     pub start: Option<Millis>,
     /// Matches messages saved at or before this time.
@@ -96,6 +99,12 @@ pub fn search_terms(text: &str) -> impl Iterator<Item = String> {
 impl ArchiveFilter {
     /// The maximum length of [`ArchiveFilter::ids`].
     pub const MAX_IDS: usize = 256;
+
+    /// Returns whether a message from or to this JID can match.
+    pub fn admits(&self, peer: RemoteJidHash) -> bool {
+        self.with.is_none_or(|with| with == peer)
+            && self.with_any.as_ref().is_none_or(|any| any.contains(&peer))
+    }
 }
 
 /// The end of the result set from which a page is taken. The page is ordered by id in both cases.

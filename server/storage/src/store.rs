@@ -150,6 +150,8 @@ pub trait Store:
 pub struct StoreParts<'a> {
     /// See [`Store::is_shared`].
     pub is_shared: bool,
+    /// Whether one chat of an archive can be read without passing over the entries of other chats.
+    pub has_peer_index: bool,
     /// See [`Store::writer_id`].
     pub writer_id: WriterId,
     /// See [`Store::pubsub`].

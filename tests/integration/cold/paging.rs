@@ -25,6 +25,10 @@ fn filters(ids: &[MessageId], now: u64) -> Vec<ArchiveFilter> {
             ..none()
         },
         ArchiveFilter {
+            with_any: Some(vec![RemoteJidHash(2), RemoteJidHash(77)]),
+            ..none()
+        },
+        ArchiveFilter {
             sent: true,
             ..none()
         },

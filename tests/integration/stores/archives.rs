@@ -98,6 +98,7 @@ async fn filled(fixture: &Fixture, owner: AccountNumber) -> Vec<Known> {
 
 fn matches(known: &Known, filter: &ArchiveFilter) -> bool {
     filter.with.is_none_or(|with| known.peer == with)
+        && (filter.with_any.as_ref()).is_none_or(|any| any.contains(&known.peer))
         && filter.start.is_none_or(|start| known.time >= start)
         && filter.end.is_none_or(|end| known.time <= end)
         && filter.after.is_none_or(|after| known.id > after)
@@ -187,6 +188,15 @@ fn questions(known: &[Known]) -> Vec<ArchiveFilter> {
         all.clone(),
         ArchiveFilter {
             with: nurse,
+            ..all.clone()
+        },
+        ArchiveFilter {
+            with_any: Some(nurse.into_iter().chain(unknown).collect()),
+            ..all.clone()
+        },
+        ArchiveFilter {
+            with_any: Some(known[..10].iter().map(|one| one.peer).collect()),
+            before: at(1_000),
             ..all.clone()
         },
         ArchiveFilter {

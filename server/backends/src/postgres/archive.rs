@@ -74,6 +74,7 @@ pub struct ArchiveQuery<'a> {
     after: i64,
     before: i64,
     peer: i64,
+    peers: Vec<i64>,
     ids: Vec<i64>,
     /// The `tsquery` for a full-text search.
     lexemes: Option<String>,
@@ -220,12 +221,14 @@ impl Postgres {
             before = before.min(last.saturating_add(1));
         }
         let peer = filter.with.map_or(0, |peer| peer.0 as i64);
+        let peers = filter.with_any.iter().flatten();
         Ok(Some(ArchiveQuery {
             owner: owner.0 as i64,
             filter,
             after,
             before,
             peer,
+            peers: peers.map(|peer| peer.0 as i64).collect(),
             ids,
             lexemes,
         }))
@@ -306,7 +309,7 @@ impl ArchiveQuery<'_> {
 
     /// Returns the sort key and the source of the entries.
     fn entries(&self, order: &str, span: Span) -> (&'static str, String) {
-        let [_, _, _, ids, lexemes] = self.placeholders();
+        let [.., ids, lexemes] = self.placeholders();
         let within = span.condition("id");
         // Look up the owner's entry for an id that was already found.
         let entry = format!(
@@ -345,7 +348,7 @@ impl ArchiveQuery<'_> {
              AND EXISTS (SELECT FROM account WHERE number = $1)",
             span.condition("archive.id")
         );
-        let [start, end, peer, ids, lexemes] = self.placeholders();
+        let [start, end, peer, peers, ids, lexemes] = self.placeholders();
         let mut and = |condition: Option<String>| {
             condition
                 .into_iter()
@@ -354,6 +357,7 @@ impl ArchiveQuery<'_> {
         and(start.map(|value| format!("time >= {}", instant(&value))));
         and(end.map(|value| format!("time <= {}", instant(&value))));
         and(peer.map(|value| format!("archive.peer = {value}")));
+        and(peers.map(|value| format!("archive.peer = ANY ({value})")));
         // Without a text search, the ids are already the source of the entries.
         and(lexemes
             .and(ids)
@@ -363,8 +367,8 @@ impl ArchiveQuery<'_> {
     }
 
     /// Returns the placeholders of the optional parameters that are present, in bind order: start
-    /// time, end time, peer, ids, words.
-    fn placeholders(&self) -> [Option<String>; 5] {
+    /// time, end time, peer, peers, ids, words.
+    fn placeholders(&self) -> [Option<String>; 6] {
         let mut next = 4;
         let mut place = |is_there: bool| {
             next += i32::from(is_there);
@@ -374,6 +378,7 @@ impl ArchiveQuery<'_> {
             place(self.filter.start.is_some()),
             place(self.filter.end.is_some()),
             place(self.filter.with.is_some()),
+            place(self.filter.with_any.is_some()),
             place(self.filter.ids.is_some()),
             place(self.lexemes.is_some()),
         ]
@@ -394,6 +399,9 @@ impl ArchiveQuery<'_> {
         }
         if self.filter.with.is_some() {
             query = query.bind(self.peer);
+        }
+        if self.filter.with_any.is_some() {
+            query = query.bind(&self.peers);
         }
         if self.filter.ids.is_some() {
             query = query.bind(&self.ids);

@@ -305,6 +305,7 @@ impl Store for Postgres {
     fn parts(&self) -> StoreParts<'_> {
         StoreParts {
             is_shared: true,
+            has_peer_index: true,
             writer_id: self.writer_id,
             pubsub: &self.sql,
             small_tables: &self.sql,

@@ -24,6 +24,7 @@ impl Store for ReplicatedStore {
         let node = self.cluster.get().map_or(0, |cluster| cluster.node.0);
         StoreParts {
             is_shared: true,
+            has_peer_index: false,
             writer_id: writer_id(node, self.proposals.start.load(Ordering::Relaxed)),
             pubsub: self,
             small_tables: self,

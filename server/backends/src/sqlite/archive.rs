@@ -93,6 +93,10 @@ pub const OF_PEER: [&str; 3] = entries!(
          (SELECT max(first) FROM run WHERE owner = ?1 AND peer = ?8 AND first <= ?2), 0)",
     Oldest "run.first, archive.id", Newest "run.first DESC, archive.id DESC"
 );
+pub const OF_PEERS: [&str; 3] = entries!(
+    "archive", "archive.id > ?2 AND archive.id < ?3 AND peer IN (SELECT value FROM json_each(?8))",
+    Oldest "archive.id", Newest "archive.id DESC"
+);
 pub const OF_IDS: [&str; 3] = entries!(
     "archive", "archive.id > ?2 AND archive.id < ?3 AND archive.id IN (SELECT value FROM json_each(?8))",
     Oldest "archive.id", Newest "archive.id DESC"
@@ -370,8 +374,11 @@ impl Query<'_> {
         }
         let peer = self.filter.with.map(|peer| peer.0 as i64);
         let ids = self.filter.ids.as_deref().map(json);
+        let peers = self.filter.with_any.as_ref();
+        let peers = peers.map(|peers| json_array(peers.iter().map(|peer| peer.0 as i64)));
         let (sql, conditions) = match (form, &ids, peer) {
             _ if self.words.is_some() => (OF_TEXT[form as usize], params![self.words, peer, ids]),
+            _ if peers.is_some() => (OF_PEERS[form as usize], params![peers]),
             (Form::Count, None, None) if !self.has_times() && !self.filter.sent => {
                 (COUNT_ALL, params![])
             }
@@ -446,8 +453,12 @@ impl Query<'_> {
 }
 
 fn json(ids: &[MessageId]) -> String {
-    let ids: Vec<String> = ids.iter().map(|id| id.0.to_string()).collect();
-    format!("[{}]", ids.join(","))
+    json_array(ids.iter().map(|id| id.0))
+}
+
+fn json_array(numbers: impl Iterator<Item = impl ToString>) -> String {
+    let numbers: Vec<String> = numbers.map(|number| number.to_string()).collect();
+    format!("[{}]", numbers.join(","))
 }
 
 fn number(number: u64) -> i64 {

@@ -272,6 +272,7 @@ impl Store for Sqlite {
     fn parts(&self) -> StoreParts<'_> {
         StoreParts {
             is_shared: false,
+            has_peer_index: false,
             writer_id: WriterId::default(),
             pubsub: &self.sql,
             small_tables: &self.sql,

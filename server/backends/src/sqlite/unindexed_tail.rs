@@ -169,10 +169,10 @@ impl UnindexedTail {
                 of.account == owner
                     && of.role.archived
                     && (of.role.sent || !filter.sent)
-                    && filter.with.is_none_or(|with| of.peer == with)
+                    && filter.admits(of.peer)
             })
         };
-        let is_any_entry = !filter.sent && filter.with.is_none();
+        let is_any_entry = !filter.sent && filter.with.is_none() && filter.with_any.is_none();
         let matching = ids.iter().copied().filter(|id| {
             filter.ids.as_ref().is_none_or(|ids| ids.contains(id))
                 && (is_any_entry || self.position(*id).is_some_and(has_entry))

@@ -184,8 +184,10 @@ impl TieredStore {
         let blocks = index
             .blocks_of(of.owner, of.first, of.last)
             .filter(|(_, block)| {
+                let has_any = |any: &Vec<_>| any.iter().any(|peer| block.has_peer(*peer));
                 of.may_be_in(block.oldest, block.newest)
                     && of.filter.with.is_none_or(|peer| block.has_peer(peer))
+                    && of.filter.with_any.as_ref().is_none_or(has_any)
             });
         let mut numbers: Vec<usize> = blocks.map(|(number, _)| number).collect();
         if of.end == PageEnd::Newest {
@@ -285,7 +287,6 @@ impl FileQuery<'_> {
 
     fn matches(&self, entry: &Entry) -> bool {
         let ArchiveFilter {
-            with,
             start,
             end,
             ids,
@@ -295,7 +296,7 @@ impl FileQuery<'_> {
         } = self.filter;
         entry.owner == self.owner
             && (self.first..=self.last).contains(&entry.id)
-            && with.is_none_or(|peer| entry.peer == peer)
+            && self.filter.admits(entry.peer)
             && start.is_none_or(|start| entry.time >= start)
             && end.is_none_or(|end| entry.time <= end)
             && ids.as_ref().is_none_or(|ids| ids.contains(&entry.id))

@@ -573,6 +573,7 @@ impl Store for MemoryStore {
     fn parts(&self) -> StoreParts<'_> {
         StoreParts {
             is_shared: false,
+            has_peer_index: false,
             writer_id: self.writer_id,
             pubsub: self,
             small_tables: self,

@@ -367,7 +367,7 @@ impl State {
                     of.account == owner
                         && of.role.archived
                         && (of.role.sent || !filter.sent)
-                        && filter.with.is_none_or(|with| of.peer == with)
+                        && filter.admits(of.peer)
                 })
         })
     }

@@ -218,6 +218,20 @@ def test_pages_of_chats_and_groups_match_a_model(server):
         assert read_in_pages(juliet, choices.randint(1, 3), unreadOnly=unread_only) == expected
 
 
+def test_a_first_page_counts_interleaved_chats_like_the_summary(start_server):
+    server = start_server({"modules": {"offline": {"enabled": False}}})
+    juliet = server.account("juliet")
+    peers, messages = fill_inbox(server, juliet, "chats", 40, 30)
+    for number in range(10):
+        call_all(server, "stanza/sendMessage", [messages[number]] * (number + 1))
+    # Only the first requests do without the summary.
+    first = counts(juliet, limit=15)
+    assert first[:10] == [(peers[number], 31 + number) for number in reversed(range(10))]
+    assert [unread for _, unread in first[10:]] == [30] * 5
+    assert server.call("inbox/countUnread", user=juliet.jid)["conversations"] == 40
+    assert counts(juliet, limit=15) == first
+
+
 def test_a_room_moves_to_the_first_page_when_a_correction_outlives_its_original(server, log_in):
     talk = Talk.start(server, log_in, "muc_light")
     juliet, original = talk.juliet.account, talk.write("one")
@@ -262,7 +276,7 @@ def test_the_first_page_of_1000_conversations_arrives_in_time(start_server, requ
         settings["storage"] = {"postgres": {"url": request.getfixturevalue("postgres_url")}}
     server = start_server(settings)
     reader = server.account("reader")
-    peers, messages = fill_inbox(server, reader, kind, 1_000, 20)
+    peers, messages = fill_inbox(server, reader, kind, 1_000, 100 if (store, kind) == ("sqlite", "chats") else 20)
     call_all(server, "stanza/sendMessage", messages[:1])
     milliseconds, page = timed_call(server, "inbox/listConversations", {"user": reader.jid, "limit": 50})
     server.stop()

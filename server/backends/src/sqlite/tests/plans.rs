@@ -167,6 +167,7 @@ fn statements() -> Vec<(&'static str, Vec<&'static str>)> {
             ],
         )
     }));
+    all.extend(archive::OF_PEERS.map(|sql| (sql, vec!["SEARCH archive", MESSAGE])));
     all.extend(archive::OF_BOTH.map(|sql| (sql, vec!["SEARCH archive", MESSAGE])));
     let by_words = "SCAN message_text VIRTUAL TABLE INDEX";
     let entry = "SEARCH archive USING PRIMARY KEY (owner=? AND id=?)";

@@ -13,6 +13,7 @@ use super::activity::Activity;
 use super::preferences::Preferences;
 use super::recent_chats::RecentChats;
 use super::room_summary::RoomSummary;
+use super::shared_scan::SharedScan;
 use super::summary::Summary;
 use super::tail::Tail;
 use super::{Conversation, Conversations, ReadError};
@@ -182,11 +183,14 @@ impl Conversations<'_> {
                     found.extend(self.read_chat(summary, peer, &preferences).await?);
                 }
             }
-            Chats::Recent(_) => {
+            Chats::Recent(recent) => {
+                let scan = SharedScan::of(peers.iter().map(|(peer, _)| *peer));
+                let has_index = self.router.store().parts().has_peer_index;
+                let shared = (recent.are_interleaved() && !has_index).then_some(&scan);
                 for chunk in peers.chunks(CONCURRENT_READS) {
                     let mut reads = Vec::new();
                     for (peer, newest) in chunk {
-                        reads.push(self.read_recent_chat(peer, *newest, &preferences));
+                        reads.push(self.read_recent_chat(peer, *newest, &preferences, shared));
                     }
                     found.extend(try_join_all(reads).await?.into_iter().flatten());
                 }

@@ -15,6 +15,7 @@ mod recent_chats;
 mod room_state;
 mod room_summary;
 mod rows;
+mod shared_scan;
 mod summary;
 mod tail;
 mod tail_reader;

@@ -9,6 +9,7 @@ use xmpp_core::BareJid;
 
 use super::activity::Activity;
 use super::preferences::Preferences;
+use super::shared_scan::SharedScan;
 use super::tail::{PAGE, Tail};
 use super::{Conversation, ConversationPage, Conversations, ReadError};
 
@@ -16,6 +17,8 @@ use super::{Conversation, ConversationPage, Conversations, ReadError};
 const PAGES: usize = 25;
 /// The number of chats that are found for each one on the page, because some may not be listed.
 const SURPLUS: usize = 2;
+/// Chats count as interleaved if the archive's end has at most this many stanzas for each.
+const INTERLEAVED_STANZAS: usize = 8;
 
 #[derive(Default)]
 pub struct RecentChats {
@@ -23,6 +26,15 @@ pub struct RecentChats {
     pub peers: BTreeMap<BareJid, MessageId>,
     /// The chats whose last message is older than this may be missing.
     pub floor: MessageId,
+    /// The number of stanzas that were searched.
+    stanzas: usize,
+}
+
+impl RecentChats {
+    /// Returns false if the chats are faster to read one by one, which skips the times of their silence.
+    pub fn are_interleaved(&self) -> bool {
+        self.stanzas <= self.peers.len() * INTERLEAVED_STANZAS
+    }
 }
 
 impl Conversations<'_> {
@@ -43,6 +55,7 @@ impl Conversations<'_> {
                     recent.peers.entry(peer).or_insert(event.id);
                 }
             }
+            recent.stanzas += page.len();
             filter.before = page.first().filter(|_| page.len() == PAGE).map(|it| it.id);
             recent.floor = filter.before.unwrap_or_default();
             if filter.before.is_none() || recent.peers.len() / SURPLUS >= wanted.limit {
@@ -58,6 +71,7 @@ impl Conversations<'_> {
         peer: &BareJid,
         newest: MessageId,
         preferences: &Preferences,
+        shared: Option<&SharedScan>,
     ) -> Result<Option<Conversation>, ReadError> {
         let own = self.account.number;
         let archive = self.lookup(&self.account.jid, own);
@@ -67,7 +81,10 @@ impl Conversations<'_> {
             ..Activity::default()
         };
         let position = self.check_position(peer, position, &known).await?;
-        let tail = Tail::of_chat(peer, None);
+        let tail = Tail {
+            shared,
+            ..Tail::of_chat(peer, None)
+        };
         // Only the summary counts more messages than a replay reads.
         let (state, true) = self.replay_state(tail, position).await? else {
             return Err(ReadError::Unfinished);

@@ -9,6 +9,7 @@ use xmpp_core::BareJid;
 
 use super::activity::Activity;
 use super::rows::Row;
+use super::shared_scan::SharedScan;
 use super::summary::UnsavedWork;
 use super::tail_reader::TailReader;
 use super::{Conversations, ReadError};
@@ -32,6 +33,8 @@ pub struct Tail<'a> {
     pub room: Option<&'a ReadableRoom>,
     /// The last stanza to read, if not the newest.
     pub through: Option<MessageId>,
+    /// The scan that a chat shares with others.
+    pub shared: Option<&'a SharedScan>,
 }
 
 impl Tail<'_> {
@@ -40,6 +43,7 @@ impl Tail<'_> {
             peer: &room.jid,
             room: Some(room),
             through,
+            shared: None,
         }
     }
 
@@ -48,6 +52,7 @@ impl Tail<'_> {
             peer,
             room: None,
             through,
+            shared: None,
         }
     }
 }
@@ -103,6 +108,7 @@ impl Conversations<'_> {
         let first_pages = if has_position { [4, 96] } else { [20, 80] };
         let ids = self.router.stanza_ids();
         let mut reader = TailReader::new(self, tail.peer, archive, tail.through);
+        reader.shared = tail.shared;
         let (mut events, mut replay) = (Vec::new(), Replay::default());
         let mut is_complete = false;
         // A correction becomes a message when its original expires, and a block of a real JID

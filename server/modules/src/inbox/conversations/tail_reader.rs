@@ -14,6 +14,7 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
 
 use super::rows::Row;
+use super::shared_scan::SharedScan;
 use super::{Conversations, ReadError};
 use crate::inbox::replay::{Event, EventKind};
 
@@ -34,6 +35,7 @@ pub struct TailReader<'a> {
     archive: AccountNumber,
     /// All stanzas from its `before` on have been read.
     filter: ArchiveFilter,
+    pub shared: Option<&'a SharedScan>,
     /// Whether the archive has no earlier stanzas of the conversation.
     pub is_at_start: bool,
     /// The number of messages and corrections that were returned.
@@ -72,6 +74,7 @@ impl<'a> TailReader<'a> {
                 before: through.map(|through| MessageId(through.0 + 1)),
                 ..ArchiveFilter::default()
             },
+            shared: None,
             is_at_start: false,
             messages: 0,
             former_ids: BTreeMap::new(),
@@ -160,7 +163,14 @@ impl<'a> TailReader<'a> {
             Some(index) => filter.after = Some(index.newest).filter(|id| id.0 > 0),
             None => {}
         }
-        let page = store.archived(self.archive, &filter, end, limit).await?;
+        let shared = match (self.shared, filter.with, filter.after) {
+            (Some(scan), Some(peer), None) => scan.page(self.inbox, peer, before, limit).await?,
+            _ => None,
+        };
+        let page = match shared {
+            Some(page) => page,
+            None => store.archived(self.archive, &filter, end, limit).await?,
+        };
         self.filter.before = match filter.after {
             Some(indexed) if page.len() < limit => Some(MessageId(indexed.0 + 1)),
             _ => page.first().map(|oldest| oldest.id).or(filter.before),
