@@ -197,6 +197,9 @@ class Model:
                 position = max(position, known.first.number) if is_own else position
                 if entry.kind == "reaction":
                     known.reactions[entry.author] = entry.text
+            elif entry.kind in ("marker", "reaction") and is_own and entry.room and entry.target in self.archives[peer]:
+                # A later block hides the message, but does not move the position back.
+                position = max(position, entry.target.number)
         return list(messages.values()), position
 
     def messages(self, account, peer):
