@@ -129,7 +129,7 @@ impl Router {
             && routed
                 .stanza
                 .payload
-                .has("replace", "urn:xmpp:message-correct:0")
+                .has("replace", crate::storable::CORRECTION)
         {
             return self.refuse(&routed, error);
         }

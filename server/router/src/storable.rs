@@ -9,6 +9,12 @@ pub const JINGLE_MESSAGE: &str = "urn:xmpp:jingle-message:0";
 pub const JINGLE_MESSAGE_1: &str = "urn:xmpp:jingle-message:1";
 /// Message Fastening (XEP-0422), which carried retractions until version 0.4 of XEP-0424.
 pub const FASTENING: &str = "urn:xmpp:fasten:0";
+/// Message Retraction (XEP-0424) until version 0.4.
+pub const RETRACTION_0: &str = "urn:xmpp:message-retract:0";
+/// Last Message Correction (XEP-0308).
+pub const CORRECTION: &str = "urn:xmpp:message-correct:0";
+/// Fallback Indication (XEP-0428).
+pub const FALLBACK: &str = "urn:xmpp:fallback:0";
 /// MUC Mention Notifications (XEP-0452).
 pub const FORWARDED_MENTIONS: &str = "urn:xmpp:mmn:0";
 /// MUC Light's changes of affiliations, and their notifications.

@@ -6,6 +6,7 @@
 
 use std::collections::HashSet;
 
+use meerkat_router::storable::FALLBACK;
 use meerkat_services::conversation::Attachment;
 use xmpp_core::xml::element::Node;
 use xmpp_core::{ChildRef, Element, Payload, Stanza, ns};
@@ -18,8 +19,6 @@ const CONTENT: &str = "urn:xmpp:content";
 const MARKUP: &str = "urn:xmpp:markup:0";
 /// References (XEP-0372).
 const REFERENCE: &str = "urn:xmpp:reference:0";
-/// Fallback Indication (XEP-0428).
-const FALLBACK: &str = "urn:xmpp:fallback:0";
 
 /// The elements of XHTML-IM (XEP-0071 section 6) that separate words.
 const BLOCKS: [&str; 7] = ["body", "p", "br", "li", "ol", "ul", "blockquote"];

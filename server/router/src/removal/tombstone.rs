@@ -8,10 +8,9 @@ use xmpp_core::{ChildRef, Element, Jid, Payload, Stanza, Type, ns};
 use super::recent::Key;
 use super::{RecentRemovals, qualified_id};
 use crate::session::Delivery;
-use crate::storable::FASTENING;
+use crate::storable::{CORRECTION, FASTENING};
 use crate::{StanzaIds, forwarded};
 
-pub(crate) const CORRECTION: &str = "urn:xmpp:message-correct:0";
 /// Flexible Offline Message Retrieval (XEP-0013).
 const FLEXIBLE_OFFLINE: &str = "http://jabber.org/protocol/offline";
 

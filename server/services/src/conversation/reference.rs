@@ -1,14 +1,12 @@
 //! Messages that refer to an earlier message: corrections, retractions, reactions and read markers.
 
-pub use meerkat_router::storable::FASTENING;
+use meerkat_router::storable::RETRACTION_0;
+pub use meerkat_router::storable::{CORRECTION, FASTENING};
 use xmpp_core::{ChildRef, Element, Stanza, Type, ns};
 
-/// Last Message Correction (XEP-0308).
-pub const CORRECTION: &str = "urn:xmpp:message-correct:0";
 /// The namespace of `<keep-unread/>`, which marks a message that implies no reading. Its tombstone
 /// keeps the element.
 pub const KEEP_UNREAD: &str = "urn:meerkat:inbox:0";
-const RETRACTION_0: &str = "urn:xmpp:message-retract:0";
 /// MongooseIM's variant of the older form, which names the message's stanza ID.
 pub const RETRACTION_BY_STANZA_ID: &str = "urn:esl:message-retract-by-stanza-id:0";
 /// A tombstone omits a longer ID, so that it cannot carry text in one.

@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use meerkat_modules::muc::operator::ONLY_SENDER;
 use meerkat_modules::muc::related::RelatedStanzas;
 use meerkat_router::removal::Removal;
+use meerkat_router::storable::FALLBACK;
 use meerkat_services::conversation::{erase, tombstone_payload};
 use serde::{Deserialize, Serialize};
 use xmpp_core::date::{format_utc, parse_utc};
@@ -22,8 +23,6 @@ use crate::{Admin, Code, Refusal};
 
 /// The number of a room message's latest corrections whose removal is announced too.
 const ANNOUNCED_CORRECTIONS: usize = 16;
-/// Fallback Indication (XEP-0428).
-const FALLBACK: &str = "urn:xmpp:fallback:0";
 pub(super) const FALLBACK_TEXT: &str = "An administrator has removed a previous message";
 
 /// The result of `remove`.

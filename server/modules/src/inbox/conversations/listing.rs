@@ -184,9 +184,10 @@ impl Conversations<'_> {
                 }
             }
             Chats::Recent(recent) => {
-                let scan = SharedScan::of(peers.iter().map(|(peer, _)| *peer));
                 let has_index = self.router.store().parts().has_peer_index;
-                let shared = (recent.are_interleaved() && !has_index).then_some(&scan);
+                let scan = (recent.are_interleaved() && !has_index)
+                    .then(|| SharedScan::of(peers.iter().map(|(peer, _)| *peer)));
+                let shared = scan.as_ref();
                 for chunk in peers.chunks(CONCURRENT_READS) {
                     let mut reads = Vec::new();
                     for (peer, newest) in chunk {

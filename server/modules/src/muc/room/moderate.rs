@@ -3,7 +3,7 @@
 //! contains both forms.
 
 use meerkat_base::random::random_id;
-use meerkat_services::conversation::reference::FASTENING;
+use meerkat_router::storable::{FASTENING, RETRACTION_0};
 use meerkat_storage::StoreError;
 use xmpp_core::{Element, Stanza, StanzaError, Type, ns};
 
@@ -17,7 +17,6 @@ use crate::muc::store_unavailable;
 use crate::muc::wire::Request;
 
 pub const MODERATION_0: &str = "urn:xmpp:message-moderate:0";
-const RETRACTION_0: &str = "urn:xmpp:message-retract:0";
 
 impl Room {
     pub(super) async fn moderate(

@@ -9,8 +9,8 @@ use super::PeerReceiver;
 use crate::Router;
 use crate::hooks::{Delivered, DeliveredSession, RecipientSide, SenderSide};
 use crate::peers::RemoteDelivery;
-use crate::removal::tombstone::CORRECTION;
 use crate::session::{Delivery, PutResult, Session};
+use crate::storable::CORRECTION;
 
 impl PeerReceiver {
     /// Puts the message into local mailboxes, calls the hooks, and reroutes it if a session did not

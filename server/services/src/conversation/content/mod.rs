@@ -29,8 +29,6 @@ const JINGLE_FILE: &str = "urn:xmpp:jingle:apps:file-transfer:5";
 const REFERENCE: &str = "urn:xmpp:reference:0";
 /// Explicit Mentions (XEP-0513).
 const MENTIONS: &str = "urn:xmpp:mentions:0";
-/// Fallback Indication (XEP-0428).
-const FALLBACK: &str = "urn:xmpp:fallback:0";
 /// JSON Containers (XEP-0335).
 const JSON: &str = "urn:xmpp:json:0";
 /// Simple JSON Messaging (XEP-0432), which wraps a JSON container.

@@ -2,13 +2,13 @@
 
 use std::ops::Range;
 
+use meerkat_router::storable::FALLBACK;
 use xmpp_core::{ChildRef, Element, Jid, Stanza, ns};
 
 use super::{
-    Attachment, FALLBACK, FILE_METADATA, FILE_SHARING, JINGLE_FILE, JSON, JSON_MESSAGE,
-    MAX_ATTACHMENTS, MAX_DATA_BYTES, MAX_LABEL_BYTES, MAX_MENTIONS, MAX_REACTION_BYTES,
-    MAX_REACTIONS, MEDIA_SHARING, MENTIONS, Mention, MessageContent, OOB, REFERENCE, Reply,
-    URL_DATA, is_web_url,
+    Attachment, FILE_METADATA, FILE_SHARING, JINGLE_FILE, JSON, JSON_MESSAGE, MAX_ATTACHMENTS,
+    MAX_DATA_BYTES, MAX_LABEL_BYTES, MAX_MENTIONS, MAX_REACTION_BYTES, MAX_REACTIONS,
+    MEDIA_SHARING, MENTIONS, Mention, MessageContent, OOB, REFERENCE, Reply, URL_DATA, is_web_url,
 };
 use crate::xmpp_uri;
 

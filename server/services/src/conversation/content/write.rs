@@ -3,10 +3,11 @@
 //! Conversations, Dino and Gajim show a file only if the body is exactly its XEP-0066 URL. With a
 //! caption or several files, the body therefore ends with the URLs, which they show as links.
 
+use meerkat_router::storable::FALLBACK;
 use xmpp_core::{Element, Jid, Stanza, ns};
 
 use super::{
-    Attachment, FALLBACK, FILE_METADATA, FILE_SHARING, JINGLE_FILE, JSON, MEDIA_SHARING, Mention,
+    Attachment, FILE_METADATA, FILE_SHARING, JINGLE_FILE, JSON, MEDIA_SHARING, Mention,
     MessageContent, OOB, REFERENCE, URL_DATA,
 };
 use crate::xmpp_uri;
