@@ -36,6 +36,7 @@
  * @typedef {"account/banUser" | "account/changeUserPassword" | "account/removeUser" | "account/unbanUser"
  *   | "certificate/renew" | "cluster/drain" | "device/revoke" | "domain/add" | "domain/disable" | "domain/enable"
  *   | "domain/remove" | "group/addMember" | "group/create" | "group/delete" | "group/removeMember" | "group/setRoom"
+ *   | "group/rename" | "group/setReach"
  *   | "invite/revoke" | "s2s/close" | "spam/allow" | "spam/block" | "spam/unblock" | "token/revoke"
  *   | "account/announce" | "offline/deleteMessages"} Change
  * @typedef {"account/registerUser" | "muc/createInstantRoom"} Creation
@@ -83,6 +84,7 @@
  *
  * @typedef {{
  *   jid: string, created: string, banned: boolean, banReason: string | null, sessions: number, lastLogout: string | null,
+ *   limits?: {reach: string, group: string | null}[],
  * }} Account
  *
  * @typedef {{
@@ -133,7 +135,7 @@
  *
  * @typedef {{
  *   name: string, domain: string, everyone: boolean, size: number, shownTo: string[], room: string | null,
- *   roomDestroyed: boolean, pending: boolean, directory: boolean,
+ *   roomDestroyed: boolean, pending: boolean, directory: boolean, invited: boolean, reach: string | null,
  * }} Group
  *
  * @typedef {{

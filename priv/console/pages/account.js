@@ -10,6 +10,7 @@ import { textField } from "../ui/fields.js";
 import { accountLink } from "../ui/links.js";
 import { emptyLine, emptyState, loader } from "../ui/loader.js";
 import { avatar, badge, button, card, muted, notice, pageHeader, time, twoLines } from "../ui/parts.js";
+import { reachBadge } from "../ui/reach.js";
 import { pagedTable, table } from "../ui/table.js";
 import { ban, changePassword, createResetLink, deleteAccount, recover, unban } from "./account-actions.js";
 import { profileCard } from "./account-profile.js";
@@ -47,7 +48,7 @@ export function accountPage({ subject: user }) {
         banButton, button("Delete", () => deleteAccount(user), { kind: "danger" }));
       fill(details, profileCard(user), sessions(user), devices(user), contacts(user), rooms(user), queueCard(user), files(user));
     }
-    return banNotice(user, banState);
+    return [banNotice(user, banState), limits(account)];
   });
   return [pageHeader(user, { back: ["Accounts", back], picture: avatar(user), description, actions }), state, details];
 }
@@ -60,6 +61,16 @@ function banNotice(user, state) {
   if (!state?.banned) return null;
   const heading = `This account is banned${state.until ? ` until ${absoluteTime(state.until)}` : ""}. `;
   return notice("failed", h("span", {}, h("strong", {}, heading), state.reason), button("Lift ban", () => unban(user)));
+}
+
+/** @param {Account} account */
+function limits({ jid, limits: rows }) {
+  if (!rows) return null;
+  const link = (/** @type {string} */ group) => h("a", { href: href("groups", `${splitJid(jid).domain}/${group}`) }, group);
+  return card({ title: "Reach" }, table(rows, [
+    { name: "Limit", cell: ({ reach }) => reachBadge(reach) },
+    { name: "Set by", cell: ({ group }) => (group ? link(group) : "The configuration") },
+  ]));
 }
 
 /** @param {Account} account */

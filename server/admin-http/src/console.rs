@@ -73,6 +73,7 @@ const FILES: &[(&str, &str)] = files![
     "ui/loader.js",
     "ui/parts.js",
     "ui/qr-code.js",
+    "ui/reach.js",
     "ui/result.js",
     "ui/shell.js",
     "ui/table.js",

@@ -116,6 +116,9 @@ fn finish(
         if !imported.without_keys.is_empty() {
             result["withoutKeys"] = json!(imported.without_keys);
         }
+        if !imported.without_group.is_empty() {
+            result["withoutGroup"] = json!(imported.without_group);
+        }
         json::done(out, path, &result)
     } else {
         writeln!(out, "{imported}")
@@ -128,6 +131,10 @@ fn finish(
         eprintln!(
             "{accounts} no credentials for SCRAM-{hash}, which the domain offers: see auth.mechanisms"
         );
+    }
+    for (group, accounts) in &imported.without_group {
+        let accounts = counted(*accounts, "account", "accounts");
+        eprintln!("{accounts} could not join the group {group}: see the server's log");
     }
     if imported.refused.is_empty() {
         return Ok(ExitCode::SUCCESS);

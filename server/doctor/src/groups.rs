@@ -78,6 +78,16 @@ fn findings(status: &GroupStatus, node: &Node) -> Vec<Finding> {
             "delete that group with `meerkatctl group delete`, or set modules.register.open = false",
         ));
     }
+    let all = node.groups.cached(domain).unwrap_or_default();
+    for (name, group) in all.groups.iter().filter(|(_, group)| group.invited) {
+        if !group.shown_to.is_empty() && status.most_contacts >= limit.into() {
+            findings.push(Finding::warning(
+                check(),
+                format!("groups give an account {limit} contacts or more, so new accounts may fail to join the group {name}"),
+                "raise modules.groups.contacts, or replace that group with smaller ones",
+            ));
+        }
+    }
     for (group, room, problem) in &status.room_problems {
         let (state, advice) = match problem {
             GroupRoomProblem::Destroyed => (

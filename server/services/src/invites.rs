@@ -17,6 +17,7 @@ use sha2::{Digest, Sha256};
 use xmpp_core::{BareJid, Stanza, StanzaError, Type, ns};
 
 use crate::accounts::names;
+use crate::groups::GROUPS;
 use crate::uploads::Uploads;
 
 /// The invitations, by a hash of their token.
@@ -213,7 +214,6 @@ impl Invites {
         let settings = &config.modules.invites;
         let domain = &invite.domain;
         let failed = |error: StoreError| stanza_error(&error);
-        let open = self.list().await.map_err(failed)?;
         let is_counted = invite
             .inviter
             .as_ref()
@@ -230,13 +230,9 @@ impl Invites {
                 "the accounts of {domain} are managed by an external backend"
             ));
         }
-        if is_counted
-            && open
-                .iter()
-                .filter(|(_, other)| other.inviter == invite.inviter)
-                .count()
-                >= settings.per_account as usize
-        {
+        let is_own = |other: &Invite| is_counted && other.inviter == invite.inviter;
+        let own = self.list(is_own).await.map_err(failed)?;
+        if is_counted && own.len() >= settings.per_account as usize {
             return Err(StanzaError::resource_constraint_wait().with_text(format!(
                 "an account has at most {} open invitations",
                 settings.per_account
@@ -248,7 +244,8 @@ impl Invites {
         let jid = BareJid::new(Some(name), domain).map_err(|_| {
             StanzaError::jid_malformed().with_text(format!("{name} is not a valid username"))
         })?;
-        if open.iter().any(|(_, other)| other.reserves(&jid))
+        let reservations = self.list(|other| other.reserves(&jid)).await;
+        if !reservations.map_err(failed)?.is_empty()
             || self.store.account(&jid).await.map_err(failed)?.is_some()
             || (!is_from_operator(invite, config)
                 && names::is_withheld(router, config, &jid)
@@ -281,6 +278,9 @@ impl Invites {
         let Some(mut invite) = invite.filter(|invite| router.is_served(&invite.domain)) else {
             return Ok(None);
         };
+        if self.is_obsolete(&invite).await? {
+            return Ok(None);
+        }
         if let Some(reset) = &invite.resets
             && !self.is_reset_valid(&invite, reset).await?
         {
@@ -307,6 +307,23 @@ impl Invites {
         Ok((is_active && (invite.permits_registration() || invite.subscribes)).then_some(invite))
     }
 
+    /// Returns whether the reserved name has an account by now, or one of the groups is gone. The
+    /// new account would lack that group's reach level.
+    async fn is_obsolete(&self, invite: &Invite) -> Result<bool, StoreError> {
+        if let (Some(name), None) = (&invite.username, &invite.resets)
+            && let Ok(jid) = BareJid::new(Some(name), &invite.domain)
+            && self.store.account(&jid).await?.is_some()
+        {
+            return Ok(true);
+        }
+        if invite.groups.is_empty() {
+            return Ok(false);
+        }
+        let all = GROUPS.read(&*self.store, &invite.domain).await?;
+        let (all, mut named) = (all.unwrap_or_default(), invite.groups.iter());
+        Ok(named.any(|(name, id)| all.find(name, *id).is_none()))
+    }
+
     /// Atomically consumes a use (`by` is -1) or restores one (`by` is 1). Returns false if no use
     /// was left.
     pub async fn change_uses(&self, token: &str, by: i32) -> Result<bool, StoreError> {
@@ -323,18 +340,20 @@ impl Invites {
     /// Returns true if an open invitation reserves this JID.
     pub async fn is_reserved(&self, jid: &BareJid) -> Result<bool, StoreError> {
         Ok(self.has_open_registration(self.router()?.now())
-            && self
-                .list()
-                .await?
-                .iter()
-                .any(|(_, invite)| invite.reserves(jid)))
+            && !self.list(|invite| invite.reserves(jid)).await?.is_empty())
     }
 
-    /// Returns the open invitations with their ids.
-    pub async fn list(&self) -> Result<Vec<(String, Invite)>, StoreError> {
-        let now = self.router()?.now();
-        let mut open = Vec::from_iter(INVITES.read_all(&*self.store).await?);
-        open.retain(|(_, invite)| invite.is_open(now));
+    /// Returns the selected invitations with their IDs, if they are open and not obsolete.
+    pub async fn list(
+        &self,
+        is_selected: impl Fn(&Invite) -> bool,
+    ) -> Result<Vec<(String, Invite)>, StoreError> {
+        let (now, mut open) = (self.router()?.now(), Vec::new());
+        for (id, invite) in INVITES.read_all(&*self.store).await? {
+            if invite.is_open(now) && is_selected(&invite) && !self.is_obsolete(&invite).await? {
+                open.push((id, invite));
+            }
+        }
         Ok(open)
     }
 
@@ -432,9 +451,10 @@ impl Invites {
 
 impl MirrorSource<Millis> for Invites {
     async fn read_copy(self: Arc<Self>, _: &Arc<Router>, _: &Value) -> Result<Millis, StoreError> {
-        let open = self.list().await?.into_iter().map(|(_, invite)| invite);
-        let ends = open
-            .filter(Invite::permits_registration)
+        let now = self.router()?.now();
+        let all = INVITES.read_all(&*self.store).await?.into_values();
+        let ends = all
+            .filter(|invite| invite.is_open(now) && invite.permits_registration())
             .map(|it| it.expires);
         Ok(ends.max().unwrap_or_default())
     }

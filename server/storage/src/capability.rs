@@ -158,6 +158,11 @@ capabilities! {
     OwnSpamList("the operator's spam lists", schema = 19),
     /// Frozen rooms, and muted or banned users, which earlier releases would ignore.
     RoomRestrictions("room restrictions", cluster = 6, schema = 19),
+
+    /// Earlier releases would drop the flag, and add no new account to the group.
+    InvitedGroups("groups of invited accounts", schema = 23),
+    /// Earlier releases would not find the group of an invitation, and omit its reach level.
+    GroupRenames("group renames", schema = 23),
 }
 
 /// The reason why a [`Capability`] cannot be used.

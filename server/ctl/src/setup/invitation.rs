@@ -76,7 +76,8 @@ pub(super) fn invite(
     Ok(Some(invitation))
 }
 
-/// Creates a group of all accounts, if the domain has neither accounts nor groups yet.
+/// Creates a group of the accounts that the operator creates or invites, if the domain has neither
+/// accounts nor groups yet. Opening registration later lets no stranger into it.
 fn create_first_group(
     server: &LocalServer,
     plan: &Plan,
@@ -95,7 +96,8 @@ fn create_first_group(
     let create = CreateGroup {
         domain,
         name: FIRST_GROUP.to_owned(),
-        everyone: true,
+        everyone: false,
+        invited: true,
         shown_to: Vec::new(),
         no_contacts: false,
         reach: None,
@@ -103,7 +105,7 @@ fn create_first_group(
     };
     server.request::<IgnoredAny>(&AdminCommand::Group(GroupCommand::Create(create)))?;
     console.print_line(&format!(
-        "Created the group {FIRST_GROUP}: all users get each other as contacts, and a common room"
+        "Created the group {FIRST_GROUP}: the users that you create or invite get each other as contacts, and a common room"
     ))
 }
 

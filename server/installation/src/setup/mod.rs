@@ -32,7 +32,7 @@ pub struct Options {
     /// The user name of the first administrator [default: admin]
     #[arg(long, value_name = "NAME")]
     pub admin: Option<String>,
-    /// Do not create the group in which all users are each other's contacts, as for a public server
+    /// Do not create the group in which the users that you create or invite are each other's contacts, as for a public server
     #[arg(long)]
     pub no_group: bool,
     /// Do not enable the built-in STUN and TURN server for calls

@@ -1,6 +1,6 @@
 //! Brings one account's roster in line with its groups.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use meerkat_router::Router;
@@ -57,6 +57,8 @@ pub async fn compare<'a>(
         let grant = grant.or_insert_with(|| ContactGrant {
             account: *account,
             labels: Vec::new(),
+            unwritten: Vec::new(),
+            own_labels: Vec::new(),
             names: Default::default(),
             before: item.map(|item| item.subscription),
         });
@@ -65,12 +67,7 @@ pub async fn compare<'a>(
             grant.account = *account;
             grant.before = grant.before.map(|_| Subscription::None);
         }
-        for label in labels {
-            let own = item.iter().flat_map(|item| &item.groups);
-            if !own.chain(&grant.labels).any(|known| known == label) {
-                grant.labels.push((*label).to_owned());
-            }
-        }
+        announce_labels(grant, item.map(|item| &*item.groups), labels, plan);
     }
 
     let (mut items, mut removals, mut restored) = (Vec::new(), Vec::new(), Vec::new());
@@ -89,9 +86,9 @@ pub async fn compare<'a>(
             !grant.labels.contains(name) || labels.is_some_and(|(_, it)| it.contains(name.as_str()))
         });
         if let Some((_, labels)) = labels {
-            for label in labels {
-                if !item.groups.iter().any(|known| known == label) {
-                    item.groups.push((*label).to_owned());
+            for label in &grant.unwritten {
+                if labels.contains(label.as_str()) && !item.groups.contains(label) {
+                    item.groups.push(label.clone());
                 }
             }
             (item.subscription, item.ask, item.approved) = (Subscription::Both, false, false);
@@ -99,7 +96,10 @@ pub async fn compare<'a>(
             let before = grant.before.unwrap_or_default();
             let (to, from) = (before.to() && current.to(), before.from() && current.from());
             item.subscription = Subscription::new(to, from);
-            removals.extend(grant.before.is_none().then(|| contact.clone()));
+            // A name or a roster group that is left is the user's own. Such an item stays, but
+            // without the subscription, which would keep it within the reach level `contacts`.
+            let is_edited = !item.name.is_empty() || !item.groups.is_empty();
+            removals.extend((grant.before.is_none() && !is_edited).then(|| contact.clone()));
             restored.extend((to || from).then(|| (item.clone(), grant.account)));
         }
         if stored != Some(&item) {
@@ -112,6 +112,45 @@ pub async fn compare<'a>(
         removals,
         restored,
     })
+}
+
+/// Records the roster groups that are new for a contact. `present` has those of its item, if any.
+fn announce_labels(
+    grant: &mut ContactGrant,
+    present: Option<&[String]>,
+    wanted: &BTreeSet<&str>,
+    plan: &Plan,
+) {
+    let Some(present) = present else {
+        grant.labels = wanted.iter().map(|&label| label.to_owned()).collect();
+        grant.unwritten.clone_from(&grant.labels);
+        grant.own_labels.clear();
+        return;
+    };
+    for &label in wanted {
+        let is_known =
+            |name: &str| (grant.labels.iter().chain(&grant.own_labels)).any(|it| it == name);
+        if is_known(label) {
+            continue;
+        }
+        // A rename must not bring a contact back that the user has moved out of the group.
+        let formerly = plan
+            .groups
+            .groups
+            .get(label)
+            .map_or(&[][..], |it| &it.formerly);
+        let mut former_names = formerly.iter().map(|(name, _)| name);
+        let was_moved = former_names
+            .find(|name| is_known(name) && !wanted.contains(name.as_str()))
+            .is_some_and(|name| !present.contains(name) && !grant.unwritten.contains(name));
+        let label = label.to_owned();
+        if present.contains(&label) {
+            grant.own_labels.push(label);
+            continue;
+        }
+        grant.unwritten.extend((!was_moved).then(|| label.clone()));
+        grant.labels.push(label);
+    }
 }
 
 impl RosterChanges<'_> {
@@ -153,6 +192,8 @@ impl RosterChanges<'_> {
         grants.contacts.retain(|contact, grant| {
             self.wanted.get(contact).is_some_and(|(_, labels)| {
                 grant.labels.retain(|name| labels.contains(name.as_str()));
+                (grant.own_labels).retain(|name| labels.contains(name.as_str()));
+                grant.unwritten.clear();
                 true
             })
         });

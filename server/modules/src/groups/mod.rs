@@ -19,12 +19,12 @@ use meerkat_base::task::{NextStep, StepResult, Task};
 use meerkat_router::Router;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder};
 use meerkat_router::hooks::{
-    MaybeReady, OnAccountCreation, OnAccountRemoval, OnRoomDestruction, OnSession,
+    MaybeReady, OnAccountCreation, OnAccountRemoval, OnRoomChange, OnSession,
 };
 use meerkat_router::peers::NodeCommand;
 use meerkat_router::session::Session;
 use meerkat_services::groups::grants::{self, GrantStore, Grants};
-use meerkat_services::groups::{Groups, Members};
+use meerkat_services::groups::{Group, Groups, Members};
 use meerkat_storage::{AccountNumber, AccountPager, StoreError, StoreFut};
 use parking_lot::Mutex;
 use tokio::time::timeout;
@@ -43,7 +43,7 @@ const RETRY_LIMIT: Duration = Duration::from_secs(60);
 const LOGIN_TIMEOUT: Duration = Duration::from_secs(5);
 const OWNERS_PAGE: usize = 1_000;
 
-/// Applies its groups to an account that is logging in for the first time.
+/// Applies its groups to an account that is logging in for the first time, or has lost a room.
 const APPLY_GROUPS: NodeCommand<BareJid, bool> = NodeCommand::new("applyGroups");
 
 /// The job that applies groups, and its hooks.
@@ -73,7 +73,7 @@ impl GroupSync {
             resized: Default::default(),
         });
         APPLY_GROUPS.handle(router, &sync, |sync, router, account| async move {
-            Box::pin(sync.apply_new(&account, &router)).await.is_ok()
+            Box::pin(sync.apply_one(&account, &router)).await.is_ok()
         });
         // Each read of the mirror wakes the job, so it needs no interval.
         let job = router.jobs().job("groups").on(&sync.groups.changed);
@@ -83,13 +83,28 @@ impl GroupSync {
         sync
     }
 
-    /// Applies its groups to an account that is logging in. Call it on the domain's owner node.
-    async fn apply_new(&self, jid: &BareJid, router: &Arc<Router>) -> Result<(), StoreError> {
+    /// Has the domain's owner node apply its groups to one account. A later pass makes up for a failure.
+    async fn request_apply(&self, jid: &BareJid, router: &Arc<Router>) {
+        let owner = owner_of(jid.domain(), router);
+        if owner != router.node() {
+            APPLY_GROUPS.run_on(router, owner, jid, LOGIN_TIMEOUT).await;
+        } else if let Err(error) = Box::pin(self.apply_one(jid, router)).await {
+            tracing::warn!(%jid, %error, "failed to apply the groups of a member");
+        }
+    }
+
+    /// Applies its groups to one account. Call it on the domain's owner node.
+    async fn apply_one(&self, jid: &BareJid, router: &Arc<Router>) -> Result<(), StoreError> {
         let Some(account) = router.store().account(jid).await? else {
             return Ok(());
         };
-        // Its creation may have gone unnoticed.
-        self.note_resized(jid.domain());
+        if !GrantStore::of(router.store(), account.number)
+            .is_ready()
+            .await?
+        {
+            // Its creation may have gone unnoticed.
+            self.note_resized(jid.domain());
+        }
         let plan = Plan::read(&self.groups, jid.domain(), router).await?;
         self.apply(&plan, jid, account.number, router).await
     }
@@ -253,16 +268,8 @@ impl GroupSync {
         };
         let (jid, router) = (session.jid.bare(), router.clone());
         // A separate task completes its writes after the timeout.
-        let applied = Task::isolated("groups of a new member").spawn(async move {
-            let owner = owner_of(jid.domain(), &router);
-            if owner != router.node() {
-                APPLY_GROUPS
-                    .run_on(&router, owner, &jid, LOGIN_TIMEOUT)
-                    .await;
-            } else if let Err(error) = sync.apply_new(&jid, &router).await {
-                tracing::warn!(%jid, %error, "failed to apply the groups of a new member");
-            }
-        });
+        let applied = Task::isolated("groups of a new member")
+            .spawn(async move { sync.request_apply(&jid, &router).await });
         let _ = timeout(LOGIN_TIMEOUT, applied).await;
     }
 }
@@ -315,7 +322,7 @@ impl Module for GroupSync {
     fn install(self: Arc<Self>, registry: &mut RegistryBuilder) {
         registry.on_session(self.clone());
         registry.on_account_creation(self.clone());
-        registry.on_room_destruction(self.clone());
+        registry.on_room_change(self.clone());
         registry.on_account_removal(self);
     }
 }
@@ -338,7 +345,7 @@ impl OnSession for GroupSync {
     }
 }
 
-impl OnRoomDestruction for GroupSync {
+impl OnRoomChange for GroupSync {
     /// The bookmarks must go at once, because an owner's next join re-creates the room.
     fn on_room_destroyed(&self, room: &BareJid, router: &Router) {
         let Some((_, domain)) = router.service_domains().find(room.domain()) else {
@@ -352,6 +359,27 @@ impl OnRoomDestruction for GroupSync {
         Task::isolated("destroyed group room").spawn(async move {
             if let Err(error) = groups.mark_destroyed_rooms(&domain).await {
                 tracing::debug!(%error, "failed to mark a group's destroyed room; the job will retry");
+            }
+        });
+    }
+
+    /// Removes the bookmarks of the group's members who can no longer enter its room.
+    fn on_members_removed(&self, room: &BareJid, users: &[&BareJid], router: &Arc<Router>) {
+        let has_room = |group: &&Group| group.room.as_ref().is_some_and(|it| it.jid == *room);
+        let is_in_group = |user: &&BareJid| {
+            self.groups.cached(user.domain()).is_some_and(|all| {
+                let mut with_room = all.groups.values().filter(has_room);
+                with_room.any(|group| group.everyone || group.members.contains_key(*user))
+            })
+        };
+        let members = Vec::from_iter(users.iter().copied().filter(is_in_group).cloned());
+        let (false, Some(sync)) = (members.is_empty(), self.this.upgrade()) else {
+            return;
+        };
+        let router = router.clone();
+        Task::isolated("members who left a group's room").spawn(async move {
+            for member in members {
+                sync.request_apply(&member, &router).await;
             }
         });
     }

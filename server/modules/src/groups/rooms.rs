@@ -29,14 +29,16 @@ impl GroupRooms {
     ) -> Result<(), StoreError> {
         for (&room, &(number, _)) in wanted {
             let earlier = grants.rooms.get(room);
-            if earlier.is_some_and(|grant| grant.room == number) {
+            let in_same_room = earlier.filter(|grant| grant.room == number);
+            if in_same_room.is_some_and(|grant| grant.done) {
                 continue;
             }
+            let had_affiliation = in_same_room.is_some_and(|grant| grant.affiliation);
             let had_bookmark = earlier.is_some_and(|grant| grant.bookmark);
             let Some(current) = affiliation(room, number, account, router).await? else {
                 continue;
             };
-            let mut bookmark = false;
+            let mut bookmark = had_bookmark && in_same_room.is_some();
             if current != Affiliation::Outcast
                 && let Some(mut request) = self.request(account, router).await?
             {
@@ -45,7 +47,7 @@ impl GroupRooms {
             }
             let grant = RoomGrant {
                 room: number,
-                affiliation: current == Affiliation::None,
+                affiliation: had_affiliation || current == Affiliation::None,
                 bookmark,
                 done: false,
             };
@@ -65,7 +67,14 @@ impl GroupRooms {
         for (room, grant) in &mut grants.rooms {
             let name = wanted.get(room).map(|(_, name)| *name);
             let (from, to) = match name {
-                Some(_) if grant.done => continue,
+                Some(_) if grant.done => {
+                    // With the bookmark, each login would try to join, and show an error.
+                    if grant.bookmark && is_shut_out(room, grant.room, account, router).await? {
+                        self.set_bookmark(account, room, None, router).await?;
+                        grant.bookmark = false;
+                    }
+                    continue;
+                }
                 Some(_) => (Affiliation::None, Affiliation::Member),
                 None => (Affiliation::Member, Affiliation::None),
             };
@@ -81,20 +90,32 @@ impl GroupRooms {
                 let changed = self.rooms.command(room, room.jid(), iq, router).await;
                 settled(changed, account, room)?;
             }
-            if grant.bookmark
-                && let Some(mut request) = self.request(account, router).await?
-            {
-                let changed = match name {
-                    Some(name) => request.add_bookmark(room, name).await,
-                    None => request.remove_bookmark(room).await,
-                };
-                request.send_notifications().await;
-                settled(changed, account, room)?;
+            if grant.bookmark {
+                self.set_bookmark(account, room, name, router).await?;
             }
             grant.done = true;
         }
         grants.rooms.retain(|room, _| wanted.contains_key(room));
         Ok(())
+    }
+
+    /// Adds a bookmark with this name, or removes it.
+    async fn set_bookmark(
+        &self,
+        account: &BareJid,
+        room: &BareJid,
+        name: Option<&str>,
+        router: &Arc<Router>,
+    ) -> Result<(), StoreError> {
+        let Some(mut request) = self.request(account, router).await? else {
+            return Ok(());
+        };
+        let changed = match name {
+            Some(name) => request.add_bookmark(room, name).await,
+            None => request.remove_bookmark(room).await,
+        };
+        request.send_notifications().await;
+        settled(changed, account, room).map(drop)
     }
 
     /// Returns a request to the account's own PEP service, if it has one.
@@ -121,6 +142,24 @@ async fn affiliation(
         Some(room) => room.affiliation_of(router.store(), account).await.map(Some),
         None => Ok(None),
     }
+}
+
+/// Returns whether an account's affiliation no longer lets it enter the room with this number.
+async fn is_shut_out(
+    room: &BareJid,
+    number: AccountNumber,
+    account: &BareJid,
+    router: &Router,
+) -> Result<bool, StoreError> {
+    let stored = StoredRoom::read(router.store(), room).await?;
+    let Some(room) = stored.filter(|stored| stored.number == number) else {
+        return Ok(false);
+    };
+    Ok(match room.affiliation_of(router.store(), account).await? {
+        Affiliation::Outcast => true,
+        Affiliation::None => room.record.config.members_only,
+        _ => false,
+    })
 }
 
 /// Fails if a retry can succeed. Another error, such as a full room, is logged and gives `None`.

@@ -6,7 +6,6 @@ use std::sync::Arc;
 use meerkat_base::task::Task;
 use meerkat_router::hooks::{IqResult, Registrant};
 use meerkat_router::{Router, stanza_error};
-use meerkat_services::groups::{GroupError, Groups};
 use meerkat_services::invites::{Invites, is_from_operator};
 use meerkat_storage::invites::Invite;
 use meerkat_storage::subscription::SubscriptionType;
@@ -63,7 +62,8 @@ impl Register {
         self.check_with_filter(jid, address, invite.inviter.as_ref(), router)
             .await?;
         let filter = self.filter.clone();
-        let is_assigned = invite.reserves(jid) && is_from_operator(invite, &self.live.load());
+        let is_by_operator = is_from_operator(invite, &self.live.load());
+        let is_assigned = invite.reserves(jid) && is_by_operator;
         let invites = self.invites.clone();
         let directory = self.directory.clone();
         let (groups, router) = (self.groups.clone(), router.clone());
@@ -89,12 +89,12 @@ impl Register {
                 return Err(refusal(&error));
             }
             // The groups come first, because they can limit the account's reach.
-            if let Err(error) = join_groups(&own, &invite, &groups, &router).await {
-                if let Err(error) = Box::pin(directory.remove(&own)).await {
-                    tracing::error!(jid = %own, %error, "failed to delete an account that lacks its group's reach level");
-                }
+            let account = std::slice::from_ref(&own);
+            let excluded = groups.admit(account, &invite.groups, is_by_operator, &directory);
+            if Box::pin(excluded).await.iter().any(|it| it.are_deleted) {
                 let _ = invites.change_uses(&token, 1).await;
-                return Err(error);
+                let why = "failed to add the account to its group; ask for a new invitation";
+                return Err(StanzaError::not_allowed().with_text(why));
             }
             if let Some(inviter) = invite.inviter.as_ref().filter(|_| invite.subscribes)
                 && router.reaches(&inviter.jid(), &own.jid(), None)
@@ -141,35 +141,4 @@ async fn befriend_inviter(
             .subscribe(SubscriptionType::Subscribe, from, to, router)
             .await;
     }
-}
-
-/// Fails only if the account would lack the reach level of a group. Any other group that is full or
-/// was deleted is logged.
-async fn join_groups(
-    jid: &BareJid,
-    invite: &Invite,
-    groups: &Groups,
-    router: &Router,
-) -> Result<(), StanzaError> {
-    for (name, id) in &invite.groups {
-        let joined = async {
-            let account = router.store().account(jid).await?;
-            let group = (name.as_str(), Some(*id));
-            groups
-                .add_members(jid.domain(), group, account.as_slice())
-                .await
-        };
-        if let Err::<(), GroupError>(error) = joined.await {
-            tracing::warn!(%jid, group = name, %error, "failed to add an invited account to a group");
-            let current = groups.cached(jid.domain());
-            if current
-                .and_then(|all| all.groups.get(name)?.reach)
-                .is_some()
-            {
-                let why = "failed to add the account to its group; ask for a new invitation";
-                return Err(StanzaError::not_allowed().with_text(why));
-            }
-        }
-    }
-    Ok(())
 }

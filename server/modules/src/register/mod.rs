@@ -354,6 +354,14 @@ impl AnswerIq for Register {
                 let reason = "the account is managed by an external authentication backend";
                 MaybeReady::Now(Err(StanzaError::not_allowed().with_text(reason)))
             }
+            // The next login would create the account again, outside the group.
+            Ok(Request::Remove)
+                if self.directory.is_external(&jid)
+                    && !self.groups.limits_ending_with(&jid).is_empty() =>
+            {
+                let reason = "only an administrator can delete an account with a limited reach";
+                MaybeReady::Now(Err(StanzaError::not_allowed().with_text(reason)))
+            }
             Ok(Request::Remove) if has_certificate(iq) => {
                 let reason = "a login with a client certificate cannot delete the account";
                 MaybeReady::Now(Err(StanzaError::not_allowed().with_text(reason)))

@@ -25,7 +25,7 @@ pub use meerkat_base::future::MaybeReady;
 pub use pubsub::{OnAvatar, OnPubsub};
 pub use remote::OnRemote;
 pub use rooms::{
-    OnRoomDestruction, OnRooms, OwnCopies, RoomBatch, RoomMembers, RoomMessage, RoomReader,
+    OnRoomChange, OnRooms, OwnCopies, RoomBatch, RoomMembers, RoomMessage, RoomReader,
 };
 pub use routing::{OnReceived, OnSent, RoutedStanza, Sender, Verdict};
 pub use session::OnSession;

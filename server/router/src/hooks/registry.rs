@@ -10,7 +10,7 @@ use xmpp_core::{Element, Kind, ns};
 use crate::hooks::ad_hoc::Commands;
 use crate::hooks::{
     AnswerIq, OnAccountCreation, OnAccountRemoval, OnAvatar, OnDelivered, OnOffline, OnPubsub,
-    OnReceived, OnRemote, OnRoomDestruction, OnRooms, OnSent, OnSession, RegisterAccount,
+    OnReceived, OnRemote, OnRoomChange, OnRooms, OnSent, OnSession, RegisterAccount,
 };
 
 /// The entities to which an IQ handler, a feature or an identity applies.
@@ -91,8 +91,8 @@ pub struct ModuleRegistry {
     pub account_creation: Vec<Arc<dyn OnAccountCreation>>,
     /// Hooks for the removal of accounts.
     pub account_removal: Vec<Arc<dyn OnAccountRemoval>>,
-    /// Hooks for the destruction of rooms.
-    pub room_destruction: Vec<Arc<dyn OnRoomDestruction>>,
+    /// Hooks for destroyed rooms and ended memberships.
+    pub room_change: Vec<Arc<dyn OnRoomChange>>,
     /// The MUC service, if enabled.
     pub rooms: Option<Arc<dyn OnRooms>>,
     /// Hooks for avatar changes.
@@ -232,9 +232,9 @@ impl RegistryBuilder {
         self.registry.account_removal.push(hook);
     }
 
-    /// Registers a hook for the destruction of rooms.
-    pub fn on_room_destruction(&mut self, hook: Arc<dyn OnRoomDestruction>) {
-        self.registry.room_destruction.push(hook);
+    /// Registers a hook for destroyed rooms and ended memberships.
+    pub fn on_room_change(&mut self, hook: Arc<dyn OnRoomChange>) {
+        self.registry.room_change.push(hook);
     }
 
     /// Sets the MUC service, replacing any earlier one.

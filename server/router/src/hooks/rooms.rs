@@ -21,10 +21,12 @@ pub trait OnRooms: Send + Sync {
     fn on_peer_message(&self, from: NodeId, message: &[u8], router: &Arc<Router>);
 }
 
-/// Learns of destroyed rooms.
-pub trait OnRoomDestruction: Send + Sync {
+/// Learns of the changes to a room that end someone's access.
+pub trait OnRoomChange: Send + Sync {
     /// Called in the room's task, after the room was deleted from the store.
     fn on_room_destroyed(&self, room: &BareJid, router: &Router);
+    /// Called in the room's task, after the store has lost the membership of these users.
+    fn on_members_removed(&self, room: &BareJid, users: &[&BareJid], router: &Arc<Router>);
 }
 
 /// Consecutive messages of a room, which all its sessions share.

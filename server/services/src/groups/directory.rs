@@ -13,7 +13,7 @@ use tokio::time::timeout;
 use xmpp_core::BareJid;
 
 use super::merge::{Merged, merge};
-use super::{DomainGroups, Groups, SYNC_STATUS};
+use super::{DomainGroups, Groups, LiftedLimit, SYNC_STATUS};
 use crate::accounts::{AccountError, AccountManager};
 
 /// The timeout for reading a whole directory, and for waiting until another run has ended.
@@ -41,6 +41,8 @@ pub struct SyncReport {
     pub new_accounts: u64,
     /// The domain's groups afterwards, and the changes.
     pub merged: Merged,
+    /// The reach levels that end with the removed memberships.
+    pub lifted: Vec<LiftedLimit>,
 }
 
 /// The outcome of a domain's last synchronization. It has no time, so that it is rarely written.
@@ -164,10 +166,12 @@ impl Groups {
             Ok(merged)
         };
         let before = self.read(domain).await?;
-        let report = SyncReport {
+        let merged = checked(&before, &numbers)?;
+        let mut report = SyncReport {
             users: numbers.len() as u64,
             new_accounts: new.len() as u64,
-            merged: checked(&before, &numbers)?,
+            lifted: LiftedLimit::between(&before, &merged.groups, numbers.len() as u64),
+            merged,
         };
         if mode == SyncMode::DryRun || (new.is_empty() && report.merged.groups == before) {
             return Ok(report);
@@ -179,10 +183,8 @@ impl Groups {
             }
         }
         let numbers = self.account_numbers(&listing, domain).await?;
-        self.change(domain, |all| {
-            checked(all, &numbers).map(|merged| *all = merged.groups)
-        })
-        .await?;
+        let replace = |all: &mut DomainGroups| checked(all, &numbers).map(|it| *all = it.groups);
+        report.lifted = self.change_limits(domain, replace).await?;
         tracing::info!(
             domain,
             new_accounts = new.len(),

@@ -61,9 +61,15 @@ impl GivenNames {
 pub struct ContactGrant {
     /// The number of the contact's account.
     pub account: AccountNumber,
-    /// The roster groups that were added to the item.
+    /// The roster groups that were added to the item. Each is added once, so its user can remove it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub labels: Vec<String>,
+    /// Those of `labels` that may not have been written yet.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unwritten: Vec<String>,
+    /// The roster groups that were not added, because the user had filed the item there.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub own_labels: Vec<String>,
     /// The name of the item.
     #[serde(default, skip_serializing_if = "GivenNames::is_empty")]
     pub names: GivenNames,
@@ -118,6 +124,15 @@ impl<'a> GrantStore<'a> {
         } else {
             Err(StoreError::value_changed(COLLECTION, GRANTS))
         }
+    }
+
+    /// Has the next pass grant a room again. Returns false if it has not granted that room yet.
+    pub async fn reopen_room(self, room: &BareJid) -> Result<bool, StoreError> {
+        let reopen = |stored: &mut Option<Grants>| {
+            let grant = stored.as_mut().and_then(|it| it.rooms.get_mut(room));
+            grant.map(|grant| grant.done = false).is_some()
+        };
+        self.0.update(GRANTS, reopen).await
     }
 
     /// Returns whether the account's groups have been applied at least once.

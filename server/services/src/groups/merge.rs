@@ -69,6 +69,9 @@ pub(super) fn merge(
         kept += stay;
         merged.added += members.len() as u64 - stay;
         (group.members, group.directory_id) = (members, Some(listed.id.clone()));
+        if let Some(old_name) = old_name.filter(|old_name| *old_name != name) {
+            group.leave_name(old_name);
+        }
         new_names.extend(old_name.zip(Some(name)));
         all.insert(name.clone(), group);
     }

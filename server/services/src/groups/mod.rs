@@ -3,8 +3,10 @@
 //! This service stores and caches the groups. A change returns once it is stored. The job in
 //! `server/modules/src/groups` then applies it to the accounts.
 
+mod admission;
 mod directory;
 pub mod grants;
+mod lifted;
 mod merge;
 mod record;
 
@@ -26,8 +28,10 @@ use serde_json::Value;
 use tokio::sync::Notify;
 use xmpp_core::BareJid;
 
+pub use admission::Exclusion;
 pub use directory::{SyncError, SyncMode, SyncReport, SyncStatus};
 use grants::GrantStore;
+pub use lifted::{LiftedLimit, implies};
 pub use merge::Merged;
 pub use record::{ContactSource, DomainGroups, Group, GroupRoom, Members};
 
@@ -54,6 +58,8 @@ pub struct Groups {
     pub mirror: Mirror<AllGroups>,
     /// Serializes this node's synchronizations, each of which holds a directory in memory.
     synchronizing: tokio::sync::Mutex<()>,
+    /// Serializes this node's additions of new accounts.
+    admitting: tokio::sync::Mutex<()>,
     /// Notified when the job may have work.
     pub changed: Arc<Notify>,
 }
@@ -124,6 +130,7 @@ impl Groups {
             config,
             mirror: Mirror::new("readGroups", ANNOUNCE_TIMEOUT),
             synchronizing: Default::default(),
+            admitting: Default::default(),
             changed: Default::default(),
         });
         groups.mirror.start(router, &groups);
@@ -167,6 +174,9 @@ impl Groups {
     ) -> Result<(), GroupError> {
         let router = self.router()?;
         router.capabilities().require(Capability::Groups).await?;
+        if group.invited {
+            (router.capabilities().require(Capability::InvitedGroups)).await?;
+        }
         let accounts = self.store.count_accounts(domain).await?;
         self.insert(&mut self.read(domain).await?, name, group, accounts)
     }
@@ -180,8 +190,8 @@ impl Groups {
     }
 
     /// Deletes a group. Its room stays.
-    pub async fn delete(&self, domain: &str, name: &str) -> Result<(), GroupError> {
-        self.change(domain, |all| {
+    pub async fn delete(&self, domain: &str, name: &str) -> Result<Vec<LiftedLimit>, GroupError> {
+        self.change_limits(domain, |all| {
             let missing = || GroupError::Missing(name.to_owned());
             let removed = all.groups.remove(name).ok_or_else(missing)?;
             self.check_changeable(domain, name, &removed)?;
@@ -189,6 +199,35 @@ impl Groups {
                 group.shown_to.remove(name);
             }
             Ok(())
+        })
+        .await
+    }
+
+    /// Renames a group in one write, so that its members are never without its reach level.
+    pub async fn rename(&self, domain: &str, name: &str, new: &str) -> Result<Group, GroupError> {
+        let router = self.router()?;
+        (router.capabilities().require(Capability::GroupRenames)).await?;
+        if !is_group_name(new) {
+            return Err(GroupError::BadName);
+        }
+        self.change(domain, |all| {
+            let is_taken = all.groups.contains_key(new);
+            let missing = || GroupError::Missing(name.to_owned());
+            let mut group = all.groups.remove(name).ok_or_else(missing)?;
+            self.check_changeable(domain, name, &group)?;
+            if is_taken {
+                return Err(GroupError::Exists(new.to_owned()));
+            }
+            group.leave_name(name);
+            // Imported groups share an ID, and another of them may have had the new name.
+            group.id = all.revision;
+            all.groups.insert(new.to_owned(), group);
+            for group in all.groups.values_mut() {
+                if group.shown_to.remove(name) {
+                    group.shown_to.insert(new.to_owned());
+                }
+            }
+            Ok(all.groups[new].clone())
         })
         .await
     }
@@ -214,8 +253,8 @@ impl Groups {
         domain: &str,
         name: &str,
         level: Option<ReachLevel>,
-    ) -> Result<(), GroupError> {
-        self.change(domain, |all| {
+    ) -> Result<Vec<LiftedLimit>, GroupError> {
+        self.change_limits(domain, |all| {
             let missing = || GroupError::Missing(name.to_owned());
             all.groups.get_mut(name).ok_or_else(missing)?.reach = level;
             Ok(())
@@ -243,11 +282,11 @@ impl Groups {
         .await
     }
 
-    /// Adds accounts to a group, all or none. With `id`, the group must be that very one.
+    /// Adds accounts to a group, all or none.
     pub async fn add_members(
         &self,
         domain: &str,
-        (name, id): (&str, Option<u64>),
+        name: &str,
         accounts: &[Account],
     ) -> Result<(), GroupError> {
         if let Some(other) = accounts.iter().find(|it| it.jid.domain() != domain) {
@@ -255,17 +294,9 @@ impl Groups {
         }
         let in_domain = self.store.count_accounts(domain).await?;
         self.change(domain, |all| {
-            let before = all.most_contacts(in_domain);
-            let group = self.listed_group(domain, all, name)?;
-            if id.is_some_and(|id| id != group.id) {
-                return Err(GroupError::Missing(name.to_owned()));
-            }
-            let members = accounts.iter().map(|it| (it.jid.clone(), it.number));
-            group.members.extend(members);
-            if group.members.len() > MAX_MEMBERS {
-                return Err(GroupError::TooLarge);
-            }
-            self.check_contacts(before, all.most_contacts(in_domain))
+            self.listed_group(domain, all, name)?;
+            *all = self.with_members(all, name, accounts, in_domain)?;
+            Ok(())
         })
         .await
     }
@@ -281,6 +312,9 @@ impl Groups {
         let mut all = self.read(domain).await?;
         let before = all.most_contacts(in_domain);
         for name in names {
+            if all.groups.get(name).is_some_and(|group| group.everyone) {
+                continue;
+            }
             let group = self.listed_group(domain, &mut all, name)?;
             if group.members.len() + count as usize > MAX_MEMBERS {
                 return Err(GroupError::TooLarge);
@@ -300,8 +334,8 @@ impl Groups {
         domain: &str,
         name: &str,
         accounts: &BTreeSet<BareJid>,
-    ) -> Result<(), GroupError> {
-        self.change(domain, |all| {
+    ) -> Result<Vec<LiftedLimit>, GroupError> {
+        self.change_limits(domain, |all| {
             let group = self.listed_group(domain, all, name)?;
             for account in accounts {
                 let missing = || GroupError::NoMember(account.clone(), name.to_owned());
@@ -330,7 +364,17 @@ impl Groups {
         .await
     }
 
-    /// Starts a new revision, because the domain has gained or lost an account.
+    /// Returns the reach levels that end with an account, and that its name does not get again.
+    pub fn limits_ending_with(&self, account: &BareJid) -> Vec<LiftedLimit> {
+        let before = self.cached(account.domain()).unwrap_or_default();
+        let mut after = DomainGroups::clone(&before);
+        for group in after.groups.values_mut() {
+            group.members.remove(account);
+        }
+        LiftedLimit::between(&before, &after, 0)
+    }
+
+    /// Starts a new revision, and so a pass over the domain's accounts.
     pub async fn renew(&self, domain: &str) -> Result<(), StoreError> {
         self.change(domain, |_| Ok(())).await
     }
@@ -479,22 +523,48 @@ impl Groups {
         Err(GroupError::TooManyContacts { count, limit })
     }
 
-    /// Changes a domain's groups atomically, under a new revision, and notifies all nodes.
-    async fn change<E: From<StoreError>>(
+    /// Like [`Groups::change`], for a change that can end reach levels. Logs and returns these.
+    async fn change_limits<E: From<StoreError>>(
         &self,
         domain: &str,
         change: impl Fn(&mut DomainGroups) -> Result<(), E>,
-    ) -> Result<(), E> {
+    ) -> Result<Vec<LiftedLimit>, E> {
+        let in_domain = self.store.count_accounts(domain).await?;
+        let compare = |all: &mut DomainGroups| {
+            let before = all.clone();
+            change(all).map(|()| LiftedLimit::between(&before, all, in_domain))
+        };
+        let lifted = self.change(domain, compare).await?;
+        for limit in &lifted {
+            let (reach, accounts) = (limit.level.as_str(), limit.count);
+            let example = limit.accounts.first().map(BareJid::as_str);
+            tracing::warn!(
+                domain,
+                reach,
+                accounts,
+                example,
+                "a change of groups lifted a reach level"
+            );
+        }
+        Ok(lifted)
+    }
+
+    /// Changes a domain's groups atomically, under a new revision, and notifies all nodes.
+    async fn change<T, E: From<StoreError>>(
+        &self,
+        domain: &str,
+        change: impl Fn(&mut DomainGroups) -> Result<T, E>,
+    ) -> Result<T, E> {
         let router = self.router()?;
         let update = |stored: &mut Option<DomainGroups>| {
             let mut all = stored.clone().unwrap_or_default();
             // The time keeps IDs distinct from those of a removed domain with the same name.
             all.revision = (all.revision + 1).max(router.now());
-            change(&mut all).map(|()| *stored = Some(all))
+            change(&mut all).inspect(|_| *stored = Some(all))
         };
-        GROUPS.update(&router, domain, update).await??;
+        let result = GROUPS.update(&router, domain, update).await??;
         self.mirror.announce_change(&domain).await;
-        Ok(())
+        Ok(result)
     }
 
     fn router(&self) -> Result<Arc<Router>, StoreError> {

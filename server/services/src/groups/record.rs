@@ -10,6 +10,9 @@ use xmpp_core::BareJid;
 /// Accounts with their numbers. A later holder of a name has another number, and is no member.
 pub type Members = BTreeMap<BareJid, AccountNumber>;
 
+/// The number of renames that an invitation to a group survives.
+const FORMER_NAMES: usize = 8;
+
 /// All groups of a domain. They are one item, so that a change can check them together.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct DomainGroups {
@@ -26,10 +29,13 @@ pub struct DomainGroups {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Group {
-    /// The revision that created the group. A later group with the same name has another.
+    /// The revision that created or renamed the group. A later group with the same name has another.
     pub id: u64,
     /// True if all accounts of the domain are members. `members` is then empty.
     pub everyone: bool,
+    /// True if each account that an operator creates or invites is added to `members`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub invited: bool,
     /// The listed members.
     pub members: Members,
     /// The groups whose members get this group's members as contacts. Usually only itself.
@@ -46,6 +52,10 @@ pub struct Group {
     /// The group's ID in the directory, if its name and members come from there.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub directory_id: Option<String>,
+    /// The earlier names, newest first, each with the ID that the group had then. Invitations and
+    /// roster items may still have them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub formerly: Vec<(String, u64)>,
 }
 
 /// The MUC room of a group.
@@ -84,6 +94,12 @@ impl Group {
     pub fn has_member(&self, jid: &BareJid, number: AccountNumber) -> bool {
         self.everyone || self.members.get(jid) == Some(&number)
     }
+
+    /// Records the name that the group is losing.
+    pub(super) fn leave_name(&mut self, name: &str) {
+        self.formerly.insert(0, (name.to_owned(), self.id));
+        self.formerly.truncate(FORMER_NAMES);
+    }
 }
 
 impl GroupRoom {
@@ -102,6 +118,14 @@ impl DomainGroups {
     pub fn name_of(&self, jid: &BareJid, number: AccountNumber) -> &str {
         let found = self.names.get(jid).filter(|(own, _)| *own == number);
         found.map_or("", |(_, name)| name)
+    }
+
+    /// Returns the group that has or had this name and ID, with its present name.
+    pub fn find(&self, name: &str, id: u64) -> Option<(&String, &Group)> {
+        self.groups.iter().find(|(present, group)| {
+            let mut former = group.formerly.iter();
+            (*present == name && group.id == id) || former.any(|it| it.0 == name && it.1 == id)
+        })
     }
 
     /// Returns the rooms of the groups.

@@ -254,6 +254,32 @@ def test_group_is_created_filled_and_deleted(site, console):
     assert site.post("group/details", {"domain": DOMAIN, "name": name}).status == 404
 
 
+def test_reach_is_shown_set_and_never_ends_unannounced(site, console):
+    name, child = unique("Children"), site.account().jid
+    console.visit(f"groups?domain={DOMAIN}")
+    console.click("New group")
+    console.submit("Create group", {"Name": name, "Reach": "server"})
+    console.sees("This server only")
+    site.call("group/addMember", domain=DOMAIN, name=name, user=[child])
+    console.visit(f"accounts/{child}")
+    console.sees("This server only")
+    console.click(name, role="link")
+    console.click("Change reach")
+    console.submit("Save reach", {"Reach": "contacts"})
+    console.sees("Reach: Contacts only")
+    console.click("Rename")
+    console.submit("Rename group", {"Name": (name := unique("Kids"))})
+    console.sees(name, within="h1")
+    assert site.call("group/details", domain=DOMAIN, name=name)["reach"] == "contacts"
+    console.click(f"Remove: {child}")
+    console.sees("“Contacts only” ends for this account", within="dialog")
+    console.click("Cancel")
+    console.click("Delete group")
+    console.sees("“Contacts only” ends for 1 member", within="dialog")
+    console.submit("Delete group")
+    console.sees(f"ends for 1 account: {child}", within="[role=status]#toasts")
+
+
 def test_sender_is_blocked_and_reset_link_is_created(site, console):
     console.visit("spam")
     console.click("New entry")

@@ -141,6 +141,19 @@ def test_contacts_and_names_follow_the_directory(slapd, start_server, settings, 
     assert f"nurse@{DOMAIN}" in server.ctl("account", "listUsers", "--domain", DOMAIN)
 
 
+def test_directory_and_deletion_lift_no_limit_unannounced(slapd, start_server, settings, log_in):
+    server = start_server(settings(slapd.settings()) | {"modules": {"register": {"enabled": True}}})
+    synchronize(server)
+    server.call("group/setReach", domain=DOMAIN, name="Duel", reach="domain")
+    assert server.post("group/rename", {"domain": DOMAIN, "name": "Duel", "newName": "Peace"}).status >= 400
+    slapd.replace(f"cn=Duel,{GROUPS}", "memberUid", "romeo")
+    for options in ({"dryRun": True}, {}):
+        lifted = synchronize(server, **options)["liftedLimits"]
+        assert lifted == [{"reach": "domain", "count": 1, "accounts": [f"tybalt@{DOMAIN}"]}]
+    assert log_in(user(server, "romeo")).ask("set", "<query xmlns='jabber:iq:register'><remove/></query>").type == "error"
+    assert server.call("account/removeUser", user=f"romeo@{DOMAIN}")["liftedLimits"][0]["accounts"] == [f"romeo@{DOMAIN}"]
+
+
 def test_attributes_may_be_named_by_their_aliases(slapd, start_server, settings, log_in):
     server = start_server(settings(slapd.settings(attribute="userid", name_attribute="surname")))
     synchronize(server)

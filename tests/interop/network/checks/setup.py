@@ -129,6 +129,9 @@ async def setup_continues_after_a_timeout_and_invites_the_administrator():
 
     await machine.ctl("account registerUser --domain DOMAIN --username juliet --password secret")
     assert "already has an account" in await machine.ctl(f"setup DOMAIN --address {machine.address}")
+    assert json.loads(await machine.ctl("--json invite list"))["data"]["invite"]["list"] == []
+    (group,) = json.loads(await machine.ctl("--json group list --domain DOMAIN"))["data"]["group"]["list"]
+    assert (group["everyone"], group["invited"], group["size"]) == (False, True, 1)
 
 
 @long

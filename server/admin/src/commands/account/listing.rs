@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use meerkat_base::time::Millis;
+use meerkat_config::ReachLevel;
 use meerkat_services::accounts::AccountError;
 use meerkat_storage::Account;
 use serde::{Deserialize, Serialize};
@@ -42,11 +43,32 @@ pub(crate) struct AccountDetails {
     sessions: usize,
     /// The time at which the last session ended, or null if none is recorded.
     last_logout: Option<String>,
+    /// The reach levels that apply. Omitted if there are none, and in a list.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    limits: Vec<AccountLimit>,
+}
+
+/// A reach level of an account, and its source.
+#[derive(Serialize, Deserialize)]
+#[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
+struct AccountLimit {
+    /// The level: `server`, `domain` or `contacts`.
+    reach: String,
+    /// The group that has the level, or null if it comes from the configuration.
+    group: Option<String>,
+}
+
+impl AccountLimit {
+    fn text(&self) -> String {
+        let source = self.group.as_deref().unwrap_or("configuration");
+        format!("{} ({source})", self.reach)
+    }
 }
 
 display_fields!(
     AccountDetails: jid, created, sessions, last_logout as "lastLogout",
-    ban_reason.as_ref().map(|reason| format!("banned: {reason}")) as ""
+    ban_reason.as_ref().map(|reason| format!("banned: {reason}")) as "",
+    limits.iter().map(AccountLimit::text).reduce(|all, next| format!("{all} and {next}")) as "reach"
 );
 
 pub(crate) async fn list(
@@ -91,7 +113,27 @@ pub(crate) async fn details(admin: &Admin, user: String) -> Result<AccountDetail
     let account = account.ok_or(AccountError::Missing(jid))?;
     let store = admin.node.router.store();
     let logout = store.last_logout(account.number).await?;
-    Ok(describe(admin, account, logout.map(|(time, _)| time)))
+    Ok(AccountDetails {
+        limits: limits(admin, &account),
+        ..describe(admin, account, logout.map(|(time, _)| time))
+    })
+}
+
+fn limits(admin: &Admin, account: &Account) -> Vec<AccountLimit> {
+    let (config, domain) = (admin.node.config(), account.jid.domain());
+    let own = config.domain.iter().find(|it| it.name.as_str() == domain);
+    let own = own.and_then(|it| it.modules.reach.level);
+    let general = config.modules.reach.level;
+    let configured = [Some(general), own.filter(|own| *own != general)].map(|level| (level, None));
+    let groups = admin.node.groups.cached(domain).unwrap_or_default();
+    let of_groups = groups.of_member(&account.jid, account.number);
+    let of_groups = of_groups.map(|(name, group)| (group.reach, Some(name.to_owned())));
+    let limit = |(level, group): (Option<ReachLevel>, _)| {
+        let reach = level.filter(|it| *it != ReachLevel::All)?.to_string();
+        Some(AccountLimit { reach, group })
+    };
+    let all = configured.into_iter().chain(of_groups);
+    all.filter_map(limit).collect()
 }
 
 /// An account, and the time of its last logout if one is recorded.
@@ -120,6 +162,7 @@ fn describe(admin: &Admin, account: Account, last_logout: Option<Millis>) -> Acc
         ban_reason: account.banned,
         sessions: router.cluster().find(&account.jid).len(),
         last_logout: last_logout.map(format_utc),
+        limits: Vec::new(),
     }
 }
 

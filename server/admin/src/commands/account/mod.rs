@@ -18,6 +18,8 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
 
 use self::export::export;
+use super::group::lifted::{self, LiftedReach};
+use super::group::members;
 use super::shared::page::PageArgs;
 use super::shared::text::display_fields;
 use super::shared::{account_lookup, args, as_user};
@@ -273,6 +275,13 @@ pub struct ExportData {
 struct AccountResult {
     jid: String,
     message: String,
+    /// The reach levels that have ended with a deleted account whose user can log in again.
+    #[serde(
+        default,
+        rename = "liftedLimits",
+        skip_serializing_if = "Vec::is_empty"
+    )]
+    lifted_limits: Vec<LiftedReach>,
 }
 
 display_fields!(AccountResult: message);
@@ -323,6 +332,13 @@ pub struct ImportResult {
         skip_serializing_if = "BTreeMap::is_empty"
     )]
     pub without_keys: BTreeMap<String, usize>,
+    /// Number of new accounts that could not join a group of invited accounts, by group name.
+    #[serde(
+        default,
+        rename = "withoutGroup",
+        skip_serializing_if = "BTreeMap::is_empty"
+    )]
+    pub without_group: BTreeMap<String, usize>,
 }
 
 impl ImportResult {
@@ -332,6 +348,9 @@ impl ImportResult {
         self.refused.extend(other.refused);
         for (hash, accounts) in other.without_keys {
             *self.without_keys.entry(hash).or_default() += accounts;
+        }
+        for (group, accounts) in other.without_group {
+            *self.without_group.entry(group).or_default() += accounts;
         }
     }
 }
@@ -418,7 +437,15 @@ async fn register(admin: &Admin, arguments: RegisterUser) -> Result<AccountResul
             refusal
         })?;
     }
-    account_result(&jid, format!("The account {jid} was created"))
+    let mut message = format!("The account {jid} was created");
+    for exclusion in members::admit(admin, std::slice::from_ref(&jid)).await {
+        if exclusion.are_deleted {
+            return Err(members::refusal(exclusion));
+        }
+        let (group, error) = (exclusion.group, exclusion.error);
+        message += &format!(". Failed to add it to the group {group}: {error}");
+    }
+    account_result(&jid, message)
 }
 
 async fn provision(admin: &Admin, user: String) -> Result<AccountResult, Refusal> {
@@ -444,6 +471,10 @@ async fn provision(admin: &Admin, user: String) -> Result<AccountResult, Refusal
 
 async fn remove(admin: &Admin, user: String) -> Result<AccountResult, Refusal> {
     let jid = args::account(&user)?;
+    let mut limits = Vec::new();
+    if admin.node.directory.is_external(&jid) {
+        limits = admin.node.groups.limits_ending_with(&jid);
+    }
     match &admin.user {
         Some(user) => as_user::unregister(admin, user).await?,
         None => {
@@ -452,7 +483,12 @@ async fn remove(admin: &Admin, user: String) -> Result<AccountResult, Refusal> {
             admin.node.directory.remove(&jid).await?;
         }
     }
-    account_result(&jid, format!("The account {jid} was removed"))
+    let mut result = account_result(&jid, format!("The account {jid} was removed"))?;
+    if !limits.is_empty() {
+        result.message += ", but its user can log in again";
+        result.lifted_limits = lifted::report(&limits, &mut result.message);
+    }
+    Ok(result)
 }
 
 async fn change_password(
@@ -541,16 +577,35 @@ async fn import(admin: &Admin, arguments: ImportUsers) -> Result<ImportResult, R
     let without_keys = without_keys
         .map(|(hash, accounts)| (hash.name().to_owned(), accounts))
         .collect();
-    Ok(ImportResult {
+    let mut result = ImportResult {
         created: imported.created,
         refused: refused.collect(),
         without_keys,
-    })
+        without_group: BTreeMap::new(),
+    };
+    let accounts = Vec::from_iter(imported.accounts.iter().map(|(_, jid)| jid.clone()));
+    let lines = BTreeMap::from_iter(imported.accounts.iter().map(|(line, jid)| (jid, *line)));
+    for mut exclusion in members::admit(admin, &accounts).await {
+        let excluded = std::mem::take(&mut exclusion.accounts);
+        if !exclusion.are_deleted {
+            *result.without_group.entry(exclusion.group).or_default() += excluded.len();
+            continue;
+        }
+        let message = members::refusal(exclusion).message;
+        result.created -= excluded.len();
+        result.refused.extend(excluded.iter().map(|jid| RefusedRow {
+            line: lines[jid],
+            message: message.clone(),
+        }));
+    }
+    result.refused.sort_by_key(|row| row.line);
+    Ok(result)
 }
 
 fn account_result(jid: &BareJid, message: String) -> Result<AccountResult, Refusal> {
     Ok(AccountResult {
         jid: jid.to_string(),
         message,
+        lifted_limits: Vec::new(),
     })
 }

@@ -1,8 +1,9 @@
 //! `meerkatctl group ...`
 
+pub(crate) mod lifted;
+pub(crate) mod members;
 mod sync;
 
-use std::collections::BTreeSet;
 use std::fmt;
 
 use clap::builder::PossibleValuesParser;
@@ -10,20 +11,19 @@ use meerkat_config::words::Word;
 use meerkat_config::{HostedService, ReachLevel};
 use meerkat_modules::muc::affiliation::Affiliation;
 use meerkat_modules::muc::operator::StoredRoom;
-use meerkat_services::groups::{Group, GroupError, GroupRoom};
+use meerkat_services::groups::{DomainGroups, Group, GroupError, GroupRoom, LiftedLimit, implies};
+use meerkat_storage::invites::Invite;
 use serde::{Deserialize, Serialize};
 use xmpp_core::{BareJid, Element, ns};
 
+use self::lifted::LiftedReach;
 use super::muc::target::Target;
+use super::shared::args;
 use super::shared::text::{attributes, counted, display_fields, field, flag, row};
-use super::shared::{account_lookup, args};
 use crate::rule::Effect::{Change, Read};
 use crate::rule::Rule;
 use crate::rule::Target::{Account, Recorded, Scope};
 use crate::{Admin, Code, Dispatcher, ItemSender, Refusal};
-
-/// The most accounts that one command adds.
-const MAX_USERS: usize = 1_000;
 
 /// The commands of `meerkatctl group`.
 #[derive(Serialize, Deserialize, clap::Subcommand)]
@@ -32,8 +32,10 @@ const MAX_USERS: usize = 1_000;
 pub enum GroupCommand {
     /// Create a group, whose members get each other as contacts
     Create(CreateGroup),
-    /// Delete a group, and remove the contacts, room memberships and bookmarks that it has added
+    /// Delete a group. Its reach level and invitations end, as do the contacts, room memberships and bookmarks that it has added
     Delete(GroupName),
+    /// Rename a group. It keeps its members, room, reach level and invitations
+    Rename(RenameGroup),
     /// List the groups of a domain
     List {
         /// A domain that this server hosts
@@ -42,9 +44,9 @@ pub enum GroupCommand {
     },
     /// Show a group with its members
     Details(GroupName),
-    /// Add accounts to a group
+    /// Add accounts to a group, or restore their membership in its room
     AddMember(GroupMembers),
-    /// Remove accounts from a group
+    /// Remove accounts from a group, which ends its reach level for them
     RemoveMember(GroupMembers),
     /// Give a group another room, or none
     SetRoom(SetGroupRoom),
@@ -61,6 +63,11 @@ const OF_MEMBERS: &[crate::rule::Target] = &[Scope("domain"), Recorded("name"), 
 pub(super) const RULES: &[Rule] = &[
     Rule::manage("group/create", Change, WITH_ROOM),
     Rule::manage("group/delete", Change, OF_GROUP),
+    Rule::manage(
+        "group/rename",
+        Change,
+        &[Scope("domain"), Recorded("name"), Recorded("newName")],
+    ),
     Rule::manage("group/list", Read, &[Scope("domain")]),
     Rule::manage("group/details", Read, OF_GROUP),
     Rule::manage("group/addMember", Change, OF_MEMBERS),
@@ -84,6 +91,10 @@ pub struct CreateGroup {
     #[arg(long)]
     #[serde(default)]
     pub everyone: bool,
+    /// Add each account that an operator creates or invites from now on, but none that registers otherwise
+    #[arg(long, conflicts_with = "everyone")]
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub invited: bool,
     /// Show the members to this group instead of to each other; may be repeated
     #[arg(long, value_name = "GROUP")]
     #[serde(default)]
@@ -111,6 +122,21 @@ pub struct GroupName {
     /// The group's name
     #[arg(long)]
     name: String,
+}
+
+/// Arguments of `rename`.
+#[derive(Serialize, Deserialize, clap::Args)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct RenameGroup {
+    /// The group's domain
+    #[arg(long)]
+    domain: String,
+    /// The group's name
+    #[arg(long)]
+    name: String,
+    /// The new name, which clients show in the contact list
+    #[arg(long)]
+    new_name: String,
 }
 
 /// Arguments of `addMember` and `removeMember`.
@@ -167,6 +193,9 @@ pub struct GroupEntry {
     domain: String,
     /// Whether all accounts of the domain are members.
     everyone: bool,
+    /// Whether each account that an operator creates or invites is added.
+    #[serde(default)]
+    invited: bool,
     /// Whether the name and the members come from the directory.
     #[serde(default)]
     directory: bool,
@@ -196,8 +225,25 @@ struct GroupDetails {
 /// The result of a change to a group.
 #[derive(Serialize, Deserialize)]
 #[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
 struct GroupChange {
     message: String,
+    /// The reach levels that the change has ended. Omitted if there are none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    lifted_limits: Vec<LiftedReach>,
+}
+
+impl GroupChange {
+    fn new(message: String) -> GroupChange {
+        GroupChange::lifting(message, &[])
+    }
+
+    fn lifting(mut message: String, limits: &[LiftedLimit]) -> GroupChange {
+        GroupChange {
+            lifted_limits: lifted::report(limits, &mut message),
+            message,
+        }
+    }
 }
 
 display_fields!(GroupChange: message);
@@ -207,6 +253,7 @@ impl fmt::Display for GroupEntry {
         let attributes = attributes([
             Some(counted(self.size, "member")),
             flag("everyone", self.everyone),
+            flag("invited accounts", self.invited),
             flag("from the directory", self.directory),
             field("shown to", &self.shown_to.join(" and ")),
             flag("no contacts", self.shown_to.is_empty()),
@@ -232,10 +279,11 @@ impl GroupCommand {
         match self {
             Self::Create(arguments) => to.single(|admin| create(admin, arguments)),
             Self::Delete(group) => to.single(|admin| delete(admin, group)),
+            Self::Rename(arguments) => to.single(|admin| rename(admin, arguments)),
             Self::List { domain } => to.list(|admin, items| list(admin, domain, items)),
             Self::Details(group) => to.single(|admin| details(admin, group)),
-            Self::AddMember(arguments) => to.single(|admin| add(admin, arguments)),
-            Self::RemoveMember(arguments) => to.single(|admin| remove(admin, arguments)),
+            Self::AddMember(arguments) => to.single(|admin| members::add(admin, arguments)),
+            Self::RemoveMember(arguments) => to.single(|admin| members::remove(admin, arguments)),
             Self::SetRoom(arguments) => to.single(|admin| set_room(admin, arguments)),
             Self::SetReach(arguments) => to.single(|admin| set_reach(admin, arguments)),
             Self::Sync(arguments) => to.single(|admin| sync::sync(admin, arguments)),
@@ -265,9 +313,14 @@ async fn create(admin: &Admin, arguments: CreateGroup) -> Result<GroupChange, Re
         let why = format!("the users of {domain} are anonymous, and cannot have contacts");
         return Err(Refusal::new(Code::NotAllowed, why));
     }
+    if arguments.everyone && arguments.invited {
+        let why = "a group has either everyone or the invited accounts as members";
+        return Err(Refusal::new(Code::BadRequest, why));
+    }
     let name = arguments.name;
     let mut group = Group {
         everyone: arguments.everyone,
+        invited: arguments.invited,
         reach: arguments.reach.as_deref().map_or(Ok(None), parse_reach)?,
         shown_to: arguments.shown_to.into_iter().collect(),
         ..Group::default()
@@ -279,11 +332,11 @@ async fn create(admin: &Admin, arguments: CreateGroup) -> Result<GroupChange, Re
     let mut message = format!("The group {name} was created");
     if admin.was_interrupted()
         && let Some(old) = groups.read(&domain).await?.groups.get(&name)
-        && (old.everyone, old.reach, &old.shown_to)
-            == (group.everyone, group.reach, &group.shown_to)
+        && (old.everyone, old.invited, old.reach, &old.shown_to)
+            == (group.everyone, group.invited, group.reach, &group.shown_to)
         && old.room.is_some() == arguments.room.is_some()
     {
-        return Ok(GroupChange { message });
+        return Ok(GroupChange::new(message));
     }
     if let Some(room) = &arguments.room {
         // An invalid group must leave no room behind.
@@ -293,7 +346,7 @@ async fn create(admin: &Admin, arguments: CreateGroup) -> Result<GroupChange, Re
         group.room = Some(room);
     }
     groups.create(&domain, &name, &group).await?;
-    Ok(GroupChange { message })
+    Ok(GroupChange::new(message))
 }
 
 async fn set_room(admin: &Admin, arguments: SetGroupRoom) -> Result<GroupChange, Refusal> {
@@ -311,15 +364,34 @@ async fn set_room(admin: &Admin, arguments: SetGroupRoom) -> Result<GroupChange,
     groups.set_room(&domain, &name, room).await?;
     let description = description.as_deref().unwrap_or("no room");
     let message = format!("The group {name} has {description}");
-    Ok(GroupChange { message })
+    Ok(GroupChange::new(message))
 }
 
 async fn set_reach(admin: &Admin, arguments: SetGroupReach) -> Result<GroupChange, Refusal> {
     let domain = args::served_domain(admin, &arguments.domain)?;
     let (name, level) = (&arguments.name, parse_reach(&arguments.reach)?);
-    admin.node.groups.set_reach(&domain, name, level).await?;
+    let before = admin.node.groups.read(&domain).await?;
+    let earlier = before.groups.get(name).and_then(|group| group.reach);
+    let is_loosened = earlier.is_some_and(|old| level.is_none_or(|new| !implies(new, old)));
+    let is_affected = |invite: &Invite| is_loosened && leads_to(invite, (&domain, name), &before);
+    let invitations = admin.node.invites.list(is_affected).await?.len() as u64;
+    let lifted = admin.node.groups.set_reach(&domain, name, level).await?;
     let message = format!("The group {name} has the reach {}", arguments.reach);
-    Ok(GroupChange { message })
+    let mut change = GroupChange::lifting(message, &lifted);
+    if invitations > 0 {
+        let invitations = counted(invitations, "open invitation");
+        change.message += &format!(". The new level also applies to {invitations}");
+    }
+    Ok(change)
+}
+
+/// Returns whether an invitation names a group, possibly by an earlier name.
+fn leads_to(invite: &Invite, (domain, name): (&str, &str), all: &DomainGroups) -> bool {
+    let mut named = invite
+        .groups
+        .iter()
+        .filter_map(|(name, id)| all.find(name, *id));
+    invite.domain == domain && named.any(|(present, _)| present == name)
 }
 
 /// Returns `None` for the level that is no limit.
@@ -370,17 +442,25 @@ async fn find_or_create_room(
         ]);
         format!("the room {}", room.jid)
     };
-    let field =
-        |(name, value)| xmpp_core::forms::text_field(&format!("muc#roomconfig_{name}"), "", value);
-    let form = Element::new("x", ns::DATA_FORMS).attr("type", "submit");
-    let form = form.children(settings.into_iter().map(field));
-    room.set(form, "configured for a group").await?;
+    configure(&room, settings).await?;
     let room = GroupRoom {
         number: room.stored().await?.number,
         jid: room.jid,
         destroyed: false,
     };
     Ok((room, description))
+}
+
+async fn configure<'a>(
+    room: &Target<'_>,
+    settings: impl IntoIterator<Item = (&'a str, &'a str)>,
+) -> Result<(), Refusal> {
+    let mut form = Element::new("x", ns::DATA_FORMS).attr("type", "submit");
+    for (name, value) in settings {
+        let name = format!("muc#roomconfig_{name}");
+        form = form.child(xmpp_core::forms::text_field(&name, "", value));
+    }
+    room.set(form, "configured for a group").await.map(drop)
 }
 
 /// Describes who else can read the room, which any user may have created.
@@ -406,9 +486,54 @@ async fn check_existing_room(room: &Target<'_>, stored: &StoredRoom) -> Result<S
 
 async fn delete(admin: &Admin, group: GroupName) -> Result<GroupChange, Refusal> {
     let domain = args::served_domain(admin, &group.domain)?;
-    admin.node.groups.delete(&domain, &group.name).await?;
-    let message = format!("The group {} was deleted", group.name);
-    Ok(GroupChange { message })
+    let (node, name) = (&admin.node, group.name);
+    let before = node.groups.read(&domain).await?;
+    let is_to_group = |invite: &Invite| leads_to(invite, (&domain, &name), &before);
+    let invitations = node.invites.list(is_to_group).await?.len() as u64;
+    let lifted = node.groups.delete(&domain, &name).await?;
+    // Invitations that remain after a failure are refused too, so the result must not be lost.
+    if let Err(error) = node.invites.remove(|_, invite| is_to_group(invite)).await {
+        tracing::debug!(%error, "failed to delete the invitations to a deleted group");
+    }
+    let mut change = GroupChange::lifting(format!("The group {name} was deleted"), &lifted);
+    if invitations > 0 {
+        change.message += &format!(". Revoked {} to it", counted(invitations, "invitation"));
+    }
+    Ok(change)
+}
+
+async fn rename(admin: &Admin, arguments: RenameGroup) -> Result<GroupChange, Refusal> {
+    let domain = args::served_domain(admin, &arguments.domain)?;
+    let (groups, name, new) = (&admin.node.groups, arguments.name, arguments.new_name);
+    let renamed = groups
+        .read(&domain)
+        .await?
+        .groups
+        .remove(&new)
+        .filter(|group| {
+            admin.was_interrupted() && group.formerly.first().is_some_and(|(old, _)| *old == name)
+        });
+    let group = match renamed {
+        Some(group) => group,
+        None => groups.rename(&domain, &name, &new).await?,
+    };
+    let mut message = format!("The group {name} is now named {new}");
+    if let Some(room) = &group.room
+        && let Err(refusal) = rename_room(admin, room, &name, &new).await
+    {
+        message += &format!(". Failed to rename {}: {}", room.jid, refusal.message);
+    }
+    Ok(GroupChange::new(message))
+}
+
+/// Renames a room that still has the name of its group.
+async fn rename_room(admin: &Admin, room: &GroupRoom, old: &str, new: &str) -> Result<(), Refusal> {
+    let stored = StoredRoom::read(admin.node.router.store(), &room.jid).await?;
+    if stored.is_some_and(|it| it.number == room.number && it.record.config.name == old) {
+        let jid = room.jid.clone();
+        configure(&Target { admin, jid }, [("roomname", new)]).await?;
+    }
+    Ok(())
 }
 
 async fn list(
@@ -451,6 +576,7 @@ async fn read(
             name,
             domain: domain.clone(),
             everyone: group.everyone,
+            invited: group.invited,
             directory: node.groups.is_from_directory(&domain, &group),
             size: group.size(accounts),
             shown_to: group.shown_to.into_iter().collect(),
@@ -461,41 +587,4 @@ async fn read(
         },
     };
     Ok(all.groups.into_iter().map(describe).collect())
-}
-
-async fn add(admin: &Admin, arguments: GroupMembers) -> Result<GroupChange, Refusal> {
-    let domain = args::served_domain(admin, &arguments.domain)?;
-    let mut accounts = Vec::new();
-    for jid in users(&arguments)? {
-        if jid.domain() != domain {
-            return Err(GroupError::OtherDomain(jid).into());
-        }
-        account_lookup::provision(admin, &jid.jid()).await?;
-        accounts.push(args::find_account(admin, jid.as_str()).await?);
-    }
-    let name = &arguments.name;
-    let groups = &admin.node.groups;
-    groups.add_members(&domain, (name, None), &accounts).await?;
-    let added = counted(accounts.len() as u64, "account");
-    let message = format!("Added {added} to the group {name}");
-    Ok(GroupChange { message })
-}
-
-async fn remove(admin: &Admin, arguments: GroupMembers) -> Result<GroupChange, Refusal> {
-    let domain = args::served_domain(admin, &arguments.domain)?;
-    let (name, accounts) = (&arguments.name, users(&arguments)?);
-    let groups = &admin.node.groups;
-    groups.remove_members(&domain, name, &accounts).await?;
-    let removed = counted(accounts.len() as u64, "account");
-    let message = format!("Removed {removed} from the group {name}");
-    Ok(GroupChange { message })
-}
-
-fn users(arguments: &GroupMembers) -> Result<BTreeSet<BareJid>, Refusal> {
-    if arguments.user.len() > MAX_USERS {
-        let why = format!("one command can name at most {MAX_USERS} accounts");
-        return Err(Refusal::new(Code::Limit, why));
-    }
-    let users = arguments.user.iter();
-    users.map(|user| args::account(user)).collect()
 }

@@ -6,6 +6,7 @@ use meerkat_config::AuthBackend;
 use meerkat_services::groups::{SyncError, SyncMode, SyncReport};
 use serde::{Deserialize, Serialize};
 
+use super::lifted::{self, LiftedReach};
 use crate::commands::shared::args;
 use crate::commands::shared::text::{counted, one_line};
 use crate::{Admin, Code, Refusal};
@@ -38,6 +39,9 @@ pub(super) struct DirectorySync {
     new_accounts: u64,
     added_memberships: u64,
     removed_memberships: u64,
+    /// The reach levels that end with these memberships. Omitted if there are none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    lifted_limits: Vec<LiftedReach>,
     /// The directory's groups. Only a dry run lists them.
     groups: Vec<DirectoryGroup>,
     /// The entries that were ignored. Only a dry run lists them.
@@ -158,6 +162,7 @@ fn describe(report: SyncReport, domain: &str, is_dry_run: bool) -> DirectorySync
         reason: reason.to_string(),
     });
     DirectorySync {
+        lifted_limits: lifted::report(&report.lifted, &mut message),
         message,
         users: report.users,
         new_accounts: report.new_accounts,

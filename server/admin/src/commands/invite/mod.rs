@@ -8,6 +8,7 @@ use std::fmt;
 use meerkat_base::time::DAY;
 use meerkat_services::groups::GroupError;
 use meerkat_services::invites::InviteLink;
+use meerkat_storage::Capability;
 use meerkat_storage::invites::Invite;
 use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
@@ -230,12 +231,12 @@ async fn find_interrupted(admin: &Admin, wanted: &Invite) -> Result<Option<NewIn
     };
     let jid = admin.node.directory.account_jid(username, &wanted.domain)?;
     let lifetime = u64::from(admin.node.config().modules.invites.days) * DAY;
-    let mut invites = admin.node.invites.list().await?.into_iter();
-    let found = invites.find(|(_, it)| {
+    let is_from_attempt = |it: &Invite| {
         it.registers
             && it.reserves(&jid)
             && admin.follows_interrupted_attempt(it.expires.saturating_sub(lifetime))
-    });
+    };
+    let found = admin.node.invites.list(is_from_attempt).await?.pop();
     Ok(found.map(|(id, invite)| NewInvite {
         message: format!("The invitation {id} was created; `invite replace` gives it a new link"),
         id,
@@ -288,7 +289,7 @@ fn describe(link: InviteLink, with_qr: bool) -> NewInvite {
     }
 }
 
-/// Returns the named groups with their IDs, except those that every account joins anyway.
+/// Returns the named groups with their IDs.
 async fn group_ids(
     admin: &Admin,
     domain: &str,
@@ -299,10 +300,13 @@ async fn group_ids(
         return Ok(ids);
     }
     let all = admin.node.groups.read(domain).await?.groups;
+    // An earlier release fails to add an account to a group of everyone.
+    let capabilities = admin.node.router.capabilities();
+    let omits_everyone = !capabilities.check(Capability::GroupRenames).await?;
     for name in names {
         match all.get(&name) {
             None => return Err(GroupError::Missing(name).into()),
-            Some(group) if group.everyone => {}
+            Some(group) if group.everyone && omits_everyone => {}
             Some(group) => _ = ids.insert(name, group.id),
         }
     }
@@ -315,9 +319,11 @@ async fn list(
     mut items: ItemSender<'_, InviteEntry>,
 ) -> Result<(), Refusal> {
     let domain = domain.as_deref().map(args::domain).transpose()?;
-    let mut invites = admin.node.invites.list().await?;
-    invites.retain(|(_, invite)| is_to(invite, domain.as_deref()));
-    for (id, invite) in invites {
+    let is_selected = |invite: &Invite| is_to(invite, domain.as_deref());
+    for (id, invite) in admin.node.invites.list(is_selected).await? {
+        let all = admin.node.groups.cached(&invite.domain).unwrap_or_default();
+        let present_name =
+            |(name, id): (String, u64)| all.find(&name, id).map_or(name, |(it, _)| it.clone());
         let entry = InviteEntry {
             id,
             domain: invite.domain,
@@ -327,7 +333,7 @@ async fn list(
             subscribes: invite.subscribes,
             expires: format_utc(invite.expires),
             uses: invite.uses,
-            groups: invite.groups.into_keys().collect(),
+            groups: invite.groups.into_iter().map(present_name).collect(),
             resets_password: invite.resets.is_some(),
         };
         items.send(entry).await?;

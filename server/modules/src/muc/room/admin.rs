@@ -321,6 +321,13 @@ impl Room {
         let may_exclude = record.min_affiliation() > self.record.min_affiliation()
             || changes.iter().any(|(jid, _)| jid.is_domain());
         self.commit(record, &changes, None).await?;
+        let removed = changes.iter().zip(&previous).filter(|((_, member), was)| {
+            member.affiliation < Affiliation::Member && member.affiliation < **was
+        });
+        let removed = Vec::from_iter(removed.map(|((jid, _), _)| jid));
+        for hook in &self.router.modules().room_change {
+            hook.on_members_removed(&self.jid, &removed, &self.router);
+        }
         let mut concerned: HashMap<&str, Vec<String>> = changes
             .iter()
             .map(|(jid, _)| (jid.as_str(), Vec::new()))

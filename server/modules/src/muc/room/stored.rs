@@ -232,7 +232,7 @@ impl Room {
                 self.applicants,
                 self.invitations,
             ) = Default::default();
-            for hook in &self.router.modules().room_destruction {
+            for hook in &self.router.modules().room_change {
                 hook.on_room_destroyed(&self.jid, &self.router);
             }
         }

@@ -28,6 +28,8 @@ const BATCH_ROWS: usize = 8;
 pub struct ImportReport {
     /// The number of accounts created.
     pub created: usize,
+    /// These accounts, each with the line of its row.
+    pub accounts: Vec<(usize, BareJid)>,
     /// The rejected rows, ordered by line.
     pub refused: Vec<RejectedRow>,
     /// For each hash that a domain offers, the number of new accounts without credentials for it.
@@ -112,9 +114,9 @@ struct KeyedAccount {
     without_keys: Vec<ScramHash>,
 }
 
-/// The result of one row. On success, it lists the offered hashes for which the new account has no
-/// credentials.
-type RowOutcome = Result<Vec<ScramHash>, RowError>;
+/// The result of one row. On success, it is the new account and the offered hashes for which it has
+/// no credentials.
+type RowOutcome = Result<(BareJid, Vec<ScramHash>), RowError>;
 
 /// The pool that derives credentials for imports. It uses every CPU core, and is separate from the
 /// login pool so that logins do not queue behind an import.
@@ -163,6 +165,7 @@ impl AccountManager {
             left = again;
         }
         imported.refused.sort_by_key(|refused| refused.line);
+        imported.accounts.sort_by_key(|(line, _)| *line);
         imported
     }
 
@@ -214,7 +217,7 @@ impl AccountManager {
             self.insert(&jid, secrets)
                 .await
                 .map_err(RowError::Account)?;
-            Ok(without_keys)
+            Ok((jid, without_keys))
         });
         join_all(written).await
     }
@@ -312,8 +315,9 @@ impl ImportReport {
         let Some(Ok(tried)) = tried else { return };
         for (line, tried) in tried {
             match tried {
-                Ok(without_keys) => {
+                Ok((jid, without_keys)) => {
                     self.created += 1;
+                    self.accounts.push((line, jid));
                     without_keys
                         .into_iter()
                         .for_each(|hash| *self.without_keys.entry(hash).or_default() += 1);
