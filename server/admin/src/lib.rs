@@ -7,6 +7,7 @@
 
 mod ad_hoc;
 pub mod audit;
+mod boundary;
 mod call;
 mod caller;
 pub mod catalog;

@@ -1,7 +1,7 @@
 //! Checks a caller's rights against the rule of a parsed command. No front end does this itself.
 
 use meerkat_storage::invites::Invite;
-use xmpp_core::{BareJid, Jid, StanzaError};
+use xmpp_core::{BareJid, Jid};
 
 use super::commands::shared::args;
 use super::invocation::Invocation;
@@ -117,21 +117,6 @@ impl Admin {
         self.check_domain(self.caller_domains.as_deref(), account.domain())?;
         if self.is_protected(account) {
             return protected(account);
-        }
-        Ok(())
-    }
-
-    /// Applies the reach levels to a stanza for a hosted domain that the current caller has no rights
-    /// for. Admin commands are otherwise exempt, but a tenant's token must not reach other tenants.
-    pub(super) async fn check_tenant_reach(&self, from: &Jid, to: &Jid) -> Result<(), StanzaError> {
-        let (router, domains) = (&self.node.router, self.caller_domains.as_deref());
-        if self.user.is_none()
-            && router.is_reach_limited()
-            && router.is_ours(to.domain())
-            && !router.is_component(to.domain())
-            && self.check_domain(domains, to.domain()).is_err()
-        {
-            return Box::pin(router.check_reach(from, to)).await;
         }
         Ok(())
     }

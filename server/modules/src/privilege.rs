@@ -8,6 +8,7 @@ use arc_swap::ArcSwap;
 use cluster::{LostSession, Presence};
 use meerkat_base::task::Task;
 use meerkat_config::{Component, Config, MessageAccess, PresenceAccess, Privileges};
+use meerkat_router::boundary::Authority;
 use meerkat_router::federation::{Destination, RouteEvent};
 use meerkat_router::hooks::registry::{Module, RegistryBuilder};
 use meerkat_router::hooks::{
@@ -72,14 +73,11 @@ impl OnReceived for Privilege {
         {
             return match message_to_send(stanza, to, granted) {
                 Ok(message) => MaybeReady::later(async {
-                    if let (Some(from), Some(to)) = (&message.from, &message.to)
-                        && let Err(error) = router.check_reach(from, to).await
-                    {
-                        return Verdict::Refuse(error);
+                    let sent = router.submit_from_api(Authority::Delegate, message, None);
+                    match Box::pin(sent).await {
+                        Ok(_) => Verdict::Done,
+                        Err(rejection) => Verdict::Refuse(rejection.into()),
                     }
-                    Box::pin(router.submit_as_operator(message))
-                        .await
-                        .map_or_else(Verdict::Refuse, |()| Verdict::Done)
                 }),
                 Err(error) => MaybeReady::Now(Verdict::Refuse(error)),
             };

@@ -13,6 +13,7 @@
 
 pub mod access;
 pub mod account_cache;
+pub mod boundary;
 pub mod federation;
 pub mod hooks;
 pub mod session;
@@ -71,6 +72,7 @@ use xmpp_core::{BareJid, Condition, ErrorType, Jid, Kind, Stanza, StanzaError, T
 use access::AccessState;
 use account_cache::Accounts;
 use account_changes::AccountChanges;
+use boundary::Authority;
 use commit::PendingStanza;
 use deferred_writes::DeferredWrites;
 pub use domains::{Domain, Domains, Save};
@@ -372,26 +374,25 @@ impl Router {
     /// clients had sent it). Returns when the stanza is saved, forwarded or rejected
     /// (delivery: saved-first).
     pub async fn submit_as_operator(self: &Arc<Self>, stanza: Stanza) -> Result<(), StanzaError> {
-        let outcome = self.submit_from_api(None, stanza, None).await;
-        outcome.map(drop).map_err(StanzaError::from)
+        let outcome = self.submit_from_api(Authority::Operator, stanza, None);
+        outcome.await.map(drop).map_err(StanzaError::from)
     }
 
-    /// Like [`Router::submit_as_operator`], but returns the cause of a rejection. `user` is set if
-    /// an account's own user sends the stanza, whose `from` must then be a JID of that account.
+    /// Like [`Router::submit_as_operator`], but with any authority, and returns the cause of a
+    /// rejection. For [`Authority::User`], the caller must have checked that `from` is the user's.
     /// Only a message may have a `key`, and for a service only a room's ordinary groupchat message.
     ///
     /// Returns the stanza ID that a message has in its room, or else in its sender's archive.
     pub async fn submit_from_api(
         self: &Arc<Self>,
-        user: Option<&BareJid>,
+        authority: Authority,
         stanza: Stanza,
         key: Option<Box<NewKey>>,
     ) -> Result<Option<String>, Rejection> {
         let stanza_id = StanzaIdSlot::default();
         let from = stanza.from.as_ref().filter(|from| from.local().is_some());
-        let account = user.cloned().or_else(|| from.map(Jid::bare));
-        self.route_for_api(stanza, account.as_ref(), |routed| {
-            routed.is_from_user_api = user.is_some();
+        let account = from.map(Jid::bare);
+        self.route_for_api(authority, stanza, account.as_ref(), |routed| {
             routed.key = key;
             if let Sender::Operator(caller) = &mut routed.sender {
                 caller.1 = Some(stanza_id.clone());
@@ -408,37 +409,21 @@ impl Router {
         author: Option<&BareJid>,
         retraction: Stanza,
     ) -> Result<(), Rejection> {
-        self.route_for_api(retraction, author, |routed| {
-            routed.is_removal_notice = true;
-            routed.passes_blocks = true;
-        })
-        .await
-    }
-
-    /// Like [`Router::submit_from_api`], for an operator's correction of a stored message. It passes
-    /// block lists, as a removal does, because a report blocks the message's author.
-    pub async fn submit_correction(
-        self: &Arc<Self>,
-        correction: Stanza,
-        key: Option<Box<NewKey>>,
-    ) -> Result<(), Rejection> {
-        let author = correction.from.as_ref().map(Jid::bare);
-        self.route_for_api(correction, author.as_ref(), |routed| {
-            routed.passes_blocks = true;
-            routed.key = key;
-        })
-        .await
+        self.route_for_api(Authority::Removal, retraction, author, |_| {})
+            .await
     }
 
     /// Routes a stanza, through the *sent* hooks if it is from an `account`, and waits for the outcome.
     async fn route_for_api(
         self: &Arc<Self>,
+        authority: Authority,
         stanza: Stanza,
         account: Option<&BareJid>,
         prepare: impl FnOnce(&mut RoutedStanza),
     ) -> Result<(), Rejection> {
         let begin = |sender| {
             let mut routed = self.begin(stanza, sender);
+            routed.authority = authority;
             prepare(&mut routed);
             routed
         };

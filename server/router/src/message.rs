@@ -8,9 +8,11 @@ use cluster::{Entry, Presence};
 use smallvec::SmallVec;
 use xmpp_core::{Condition, ErrorType, Jid, Stanza, StanzaError, Type};
 
+use crate::boundary::Boundary;
 use crate::commit::PendingStanza;
-use crate::hooks::{RoutedStanza, Sender, Verdict};
+use crate::hooks::{RoutedStanza, Verdict};
 use crate::observer::is_observer;
+use crate::storable::CORRECTION;
 use crate::storable::is_queued;
 use crate::{Handled, Router, Save, is_normal};
 
@@ -124,12 +126,9 @@ impl Router {
             };
         }
         // An operator's edit that fails must not change the author's copy either.
-        if let (Sender::Operator(_), Verdict::Refuse(error)) = (&routed.sender, &verdict)
-            && !routed.is_from_user_api
-            && routed
-                .stanza
-                .payload
-                .has("replace", crate::storable::CORRECTION)
+        if let Verdict::Refuse(error) = &verdict
+            && !routed.is_subject_to(Boundary::UserRights)
+            && routed.stanza.payload.has("replace", CORRECTION)
         {
             return self.refuse(&routed, error);
         }

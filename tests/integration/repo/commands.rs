@@ -36,8 +36,6 @@ fn only_one_function_sends_stanzas() {
     assert_eq!(
         names,
         [
-            // The operator's requests to a room, which the command's target limits.
-            "server/admin/src/commands/muc/target.rs",
             "server/admin/src/commands/shared/outgoing.rs",
             // It returns an error to the sender of a stanza that `outgoing::send` has rejected.
             "server/admin/src/commands/stanza/mod.rs",

@@ -16,6 +16,7 @@ use std::sync::Arc;
 use arc_swap::ArcSwap;
 use meerkat_config::Config;
 use meerkat_router::Router;
+use meerkat_router::boundary::Boundary;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
 use meerkat_router::hooks::{
     AnswerIq, Iq, IqResult, MaybeReady, OnReceived, OnSent, OnSession, RoutedStanza, Verdict,
@@ -67,7 +68,7 @@ impl OnSent for Blocking {
         router: &'a Arc<Router>,
     ) -> MaybeReady<'a, Verdict> {
         MaybeReady::Now(match &routed.sender_account {
-            Some(account) if account.has_filters() && !routed.passes_blocks => {
+            Some(account) if account.has_filters() && routed.is_subject_to(Boundary::BlockList) => {
                 filter::outbound(account, routed, &self.leave_requests, router)
             }
             _ => Verdict::Pass,
@@ -82,7 +83,7 @@ impl OnReceived for Blocking {
         router: &'a Arc<Router>,
     ) -> MaybeReady<'a, Verdict> {
         MaybeReady::Now(match &routed.recipient {
-            Some(account) if account.has_filters() && !routed.passes_blocks => {
+            Some(account) if account.has_filters() && routed.is_subject_to(Boundary::BlockList) => {
                 filter::inbound(account, &routed.stanza, router)
             }
             _ => Verdict::Pass,

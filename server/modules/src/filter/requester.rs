@@ -2,6 +2,7 @@
 
 use std::net::IpAddr;
 
+use meerkat_router::boundary::Boundary;
 use meerkat_router::hooks::{RoutedStanza, Sender};
 use meerkat_storage::AccountNumber;
 use xmpp_core::BareJid;
@@ -21,15 +22,14 @@ pub(crate) enum Requester {
 }
 
 impl Requester {
-    /// Returns `None` for the stanzas of the server and of the operator. They are exempt, or a
-    /// backend would call itself.
+    /// Returns `None` for a stanza that is exempt from the filter.
     pub fn of(routed: &RoutedStanza) -> Option<Requester> {
         let from = routed.stanza.from.as_ref()?;
         if let Sender::Remote(_) = routed.sender {
             return Some(Requester::Domain(from.domain().to_owned()));
         }
-        let is_from_user = routed.session().is_some() || routed.is_from_user_api;
-        is_from_user.then(|| match routed.sender_account.as_deref() {
+        let is_checked = routed.is_subject_to(Boundary::Filter);
+        is_checked.then(|| match routed.sender_account.as_deref() {
             Some(account) if account.is_guest() => Requester::Anonymous(from.bare()),
             account => Requester::Account(from.bare(), account.map(|account| account.number)),
         })

@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use meerkat_router::account_cache::AccountInfo;
-use meerkat_router::removal::is_plain_retraction;
+use meerkat_router::boundary::is_plain_retraction;
 use meerkat_router::session::Session;
 use meerkat_services::conversation::sender_in_room;
 use xmpp_core::{Jid, Stanza};

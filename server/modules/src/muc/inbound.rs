@@ -23,11 +23,10 @@ use super::light_service::join_refusal;
 use super::link::EstimateSize;
 use super::occupant::{OccupantSession, delivery, unavailable_presence};
 use super::outage::Outage;
-use super::reach::check_named_users;
 use super::related::{RelatedStanzas, may_be_removal, may_correct_removed};
 use super::replica::Waiter;
 use super::wire::{Action, Outcome, Reply, Request};
-use super::{Rooms, discovery, log, store_unavailable, temporary_error};
+use super::{Rooms, discovery, log, reach, store_unavailable, temporary_error};
 
 /// Maximum size of an occupant's presence, which every replica keeps in memory.
 pub(super) const PRESENCE_BYTES: usize = 8 << 10;
@@ -94,7 +93,7 @@ impl OnAccountRemoval for Rooms {
 impl Rooms {
     async fn handle_stanza(&self, routed: RoutedStanza, router: &Arc<Router>) -> Handled {
         if router.is_reach_limited()
-            && let Err(error) = Box::pin(check_named_users(&routed, router)).await
+            && let Err(error) = Box::pin(reach::screen(&routed, router)).await
         {
             return router.finish(routed, Some(error)).await;
         }

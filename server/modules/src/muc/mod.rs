@@ -28,7 +28,7 @@ mod occupant;
 mod occupant_id;
 pub mod operator;
 mod outage;
-mod reach;
+pub mod reach;
 pub mod record;
 pub mod related;
 mod relay;

@@ -1,10 +1,11 @@
 //! Keeps users from inviting or adding anyone who is out of their reach, or of the room's.
 //!
 //! The check runs where the stanza enters, because the room cannot distinguish a member's request
-//! from that of an admin command in the member's name, which is exempt.
+//! from that of an admin command in the member's name, which may be exempt.
 
 use meerkat_router::Router;
-use meerkat_router::hooks::{RoutedStanza, Sender};
+use meerkat_router::boundary::Boundary;
+use meerkat_router::hooks::RoutedStanza;
 use meerkat_router::reach::Reachability;
 use xmpp_core::{Element, Jid, Stanza, StanzaError, Type, ns};
 
@@ -12,14 +13,28 @@ use super::light_service::LIGHT;
 use super::record::is_room_of;
 use super::store_unavailable;
 
-/// Checks the users that a stanza for a room names.
-pub async fn check_named_users(routed: &RoutedStanza, router: &Router) -> Result<(), StanzaError> {
+/// Checks the users that a routed stanza for a room names.
+pub(super) async fn screen(routed: &RoutedStanza, router: &Router) -> Result<(), StanzaError> {
     let stanza = &routed.stanza;
-    let is_exempt = matches!(routed.sender, Sender::Operator(_)) && !routed.is_from_user_api;
-    let (Some(from), Some(room), false) = (&stanza.from, &stanza.to, is_exempt) else {
-        return Ok(());
-    };
-    for user in named_users(stanza) {
+    match (&stanza.from, &stanza.to) {
+        (Some(from), Some(room)) if routed.is_subject_to(Boundary::Reach) => {
+            check_named_users(from, room, stanza, |_| true, router).await
+        }
+        _ => Ok(()),
+    }
+}
+
+/// Checks those of the users in a stanza for `room` that `is_checked` selects.
+pub async fn check_named_users(
+    from: &Jid,
+    room: &Jid,
+    stanza: &Stanza,
+    is_checked: impl Fn(&Jid) -> bool,
+    router: &Router,
+) -> Result<(), StanzaError> {
+    let mut users = named_users(stanza);
+    users.retain(is_checked);
+    for user in users {
         for actor in [from, room] {
             let reachability = router
                 .reachability(actor, &user)
@@ -48,7 +63,7 @@ pub async fn check_named_users(routed: &RoutedStanza, router: &Router) -> Result
 }
 
 /// Returns the users who would get a message or a membership. The room rejects invalid JIDs.
-pub fn named_users(stanza: &Stanza) -> Vec<Jid> {
+pub(crate) fn named_users(stanza: &Stanza) -> Vec<Jid> {
     let mut names: Vec<String> = Vec::new();
     for child in stanza.payload.children() {
         match (child.ns, stanza.type_) {

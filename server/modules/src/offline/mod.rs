@@ -10,6 +10,7 @@ use std::sync::Arc;
 use arc_swap::ArcSwap;
 use cluster::Presence;
 use meerkat_config::Config;
+use meerkat_router::boundary::Authority;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
 use meerkat_router::hooks::{
     AnswerIq, Iq, IqResult, MaybeReady, OnReceived, RoutedStanza, Verdict,
@@ -80,7 +81,7 @@ impl OnReceived for Offline {
         let addressed =
             |entry: &cluster::Entry| routed.stanza.to.as_ref().is_some_and(|to| *to == entry.jid);
         // A removal has freed a stored message, so its notice is exempt from the limit.
-        if routed.is_removal_notice
+        if routed.authority == Authority::Removal
             || entries
                 .iter()
                 .any(|e| e.presence == Presence::Willing || addressed(e) || is_consumer(e))

@@ -4,8 +4,8 @@ use xmpp_core::{Jid, Kind, Stanza, Type, ns};
 
 use super::AccountInfo;
 use super::privacy::Traffic;
+use crate::boundary::is_plain_retraction;
 use crate::forwarded;
-use crate::removal::is_plain_retraction;
 use crate::storable::FORWARDED_MENTIONS;
 
 impl AccountInfo {

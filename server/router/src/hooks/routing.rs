@@ -13,6 +13,7 @@ use xmpp_core::{Jid, Stanza, StanzaError};
 
 use super::MaybeReady;
 use crate::account_cache::AccountInfo;
+use crate::boundary::Authority;
 use crate::deferred_writes::Deferral;
 use crate::federation::Receipt;
 use crate::session::{Delivery, Session};
@@ -81,6 +82,8 @@ pub struct RoutedStanza {
     pub stanza: Stanza,
     /// The source of the stanza.
     pub sender: Sender,
+    /// Determines the boundaries that apply; see [`RoutedStanza::is_subject_to`].
+    pub authority: Authority,
     /// The sender's account, if it is local.
     pub sender_account: Option<Arc<AccountInfo>>,
     /// The recipient's account, if it is local. Set before the *received* hooks.
@@ -97,17 +100,9 @@ pub struct RoutedStanza {
     pub saved: Option<MessageId>,
     /// A hook has granted the sender the rights of the recipient (XEP-0356).
     pub is_privileged: bool,
-    /// The account's user sent the stanza through an API, so the policies for clients apply although
-    /// it has no session.
-    pub is_from_user_api: bool,
     /// The idempotency key of an API request, until it is stored. A message that has one passes
     /// through the commit queue, and is rejected if the key exists (delivery: api-retry).
     pub key: Option<Box<NewKey>>,
-    /// The stanza announces that an operator has removed a message. A full offline queue does not
-    /// stop it.
-    pub is_removal_notice: bool,
-    /// The stanza is an operator's change to a stored message, which no block list stops.
-    pub passes_blocks: bool,
     /// The recipient's reach excludes the sender, so hooks must treat it as nonexistent.
     pub is_recipient_hidden: bool,
     /// A hook found the recipient's offline queue full. The stanza error must not reveal this.
@@ -127,6 +122,7 @@ impl RoutedStanza {
     pub fn new(stanza: Stanza, sender: Sender, time: Millis) -> RoutedStanza {
         RoutedStanza {
             stanza,
+            authority: Authority::of(&sender),
             sender,
             sender_account: None,
             recipient: None,
@@ -136,10 +132,7 @@ impl RoutedStanza {
             reservation: None,
             saved: None,
             is_privileged: false,
-            is_from_user_api: false,
             key: None,
-            is_removal_notice: false,
-            passes_blocks: false,
             is_recipient_hidden: false,
             is_offline_queue_full: false,
             is_requeued: false,

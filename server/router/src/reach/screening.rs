@@ -6,19 +6,20 @@ use std::sync::Arc;
 use xmpp_core::{Element, Jid, Kind, Payload, StanzaError, Type, ns};
 
 use super::Reachability;
+use crate::boundary::Boundary;
 use crate::hooks::{RoutedStanza, Sender, Verdict};
 use crate::message::unavailable;
 use crate::session::Delivery;
 use crate::{Handled, Router, retry_later_error};
 
 impl Router {
-    /// Screens a user's stanza before the *sent* hooks. Returns `None` if routing continues.
+    /// Screens an account's stanza before the *sent* hooks. Returns `None` if routing continues.
     pub(crate) async fn screen_sent(
         self: &Arc<Self>,
         routed: &mut RoutedStanza,
     ) -> Option<Handled> {
         let (from, to) = (routed.stanza.from.as_ref()?, routed.stanza.to.as_ref()?);
-        if routed.session().is_none() && !routed.is_from_user_api {
+        if !routed.is_subject_to(Boundary::Reach) {
             return None;
         }
         let Ok(reachability) = self.reachability(from, to).await else {
@@ -63,8 +64,12 @@ impl Router {
     /// Returns the sender, unless the stanza is exempt or has passed [`Router::screen_sent`].
     fn unscreened_sender<'a>(&self, routed: &'a RoutedStanza, to: &Jid) -> Option<&'a Jid> {
         let stanza = &routed.stanza;
-        stanza.from.as_ref().filter(|from| match routed.sender {
-            Sender::Session(_) | Sender::Operator(_) => false,
+        let from = stanza.from.as_ref();
+        let from = from.filter(|_| routed.is_subject_to(Boundary::Reach));
+        from.filter(|from| match routed.sender {
+            Sender::Session(_) => false,
+            // Only an account's stanza passes the *sent* hooks.
+            Sender::Operator(_) => from.local().is_none(),
             // Streams are kept alive and confirmed with pings between domains.
             Sender::Remote(_) => {
                 !(from.is_domain() && to.is_domain() && stanza.payload.has_ns(ns::PING))

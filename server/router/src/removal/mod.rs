@@ -26,7 +26,6 @@ use xmpp_core::{BareJid, Element, Kind, Stanza, Type, ns};
 use crate::Router;
 use crate::peers::NodeCommand;
 use crate::session::Delivery;
-use crate::storable::ROOM_INTERNAL;
 pub use recent::RecentRemovals;
 
 const RECORD_REMOVAL: NodeCommand<Removal, bool> = NodeCommand::new("recordRemoval");
@@ -87,18 +86,6 @@ impl Removal {
     pub fn add_unsaved(&mut self, stanza: &Stanza, id: &str) {
         self.sender_ids.extend(qualified_id(stanza, id));
     }
-}
-
-/// Returns true for a retraction without any text. In MUC Light, an operator's removal has this form, and
-/// must reach a member who has reported and blocked the author.
-pub fn is_plain_retraction(stanza: &Stanza) -> bool {
-    stanza.payload.has("retract", ns::RETRACTION)
-        && stanza.payload.children().all(|child| match child.ns {
-            ns::RETRACTION | ns::STANZA_ID | ns::HINTS => child.raw().ends_with(b"/>"),
-            // The room writes these.
-            ns::OCCUPANT_ID | ns::MUC_USER | ns::DELAY | ROOM_INTERNAL => true,
-            _ => false,
-        })
 }
 
 /// Combines a sender's ID with the stanza's sender and recipient, within which it is unique.

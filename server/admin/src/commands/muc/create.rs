@@ -117,6 +117,11 @@ pub(super) async fn create(admin: &Admin, arguments: CreateRoom) -> Result<Creat
         .chain(members.iter().cloned())
         .collect();
     let requests = setup_requests(&room, owner.as_ref(), &members, arguments)?;
+    let from = room.jid.jid();
+    for request in &requests {
+        let reach = admin.check_stanza_reach(&from, &from, request).await;
+        reach.map_err(Refusal::from_service)?;
+    }
     provision(admin, &members).await?;
     let creator = owner.as_ref().unwrap_or(&room.jid);
     if !room.is_from_interrupted_attempt(owner.as_ref()).await? {
@@ -157,10 +162,7 @@ async fn create_as_user(
     user: &BareJid,
     nick: &str,
 ) -> Result<CreatedRoom, Refusal> {
-    if operator::StoredRoom::read(room.store(), &room.jid)
-        .await?
-        .is_some()
-    {
+    if room.find_stored().await?.is_some() {
         let why = format!("the room {} already exists", room.jid);
         return Err(Refusal::new(Code::Exists, why).about(Subject::Room));
     }

@@ -21,15 +21,22 @@ impl Target<'_> {
         self.admin.node.router.store()
     }
 
-    /// Reads the room from the store. Fails if it does not exist, or is out of a user's reach.
+    /// Reads the room from the store. A room that is out of the caller's reach does not exist.
+    pub async fn find_stored(&self) -> Result<Option<StoredRoom>, Refusal> {
+        if !self.admin.may_see(&self.jid.jid()) {
+            return Ok(None);
+        }
+        Ok(StoredRoom::read(self.store(), &self.jid).await?)
+    }
+
+    /// Like [`Target::find_stored`], but fails if the room does not exist.
     pub async fn stored(&self) -> Result<StoredRoom, Refusal> {
-        let stored = StoredRoom::read(self.store(), &self.jid).await?;
-        let (router, user) = (&self.admin.node.router, self.admin.user.as_ref());
-        let is_visible = user.is_none_or(|user| router.reaches(&user.jid(), &self.jid.jid(), None));
-        stored.filter(|_| is_visible).ok_or_else(|| {
-            let why = format!("the room {} does not exist", self.jid);
-            Refusal::new(Code::NotFound, why).about(Subject::Room)
-        })
+        self.find_stored().await?.ok_or_else(|| self.not_found())
+    }
+
+    pub(super) fn not_found(&self) -> Refusal {
+        let why = format!("the room {} does not exist", self.jid);
+        Refusal::new(Code::NotFound, why).about(Subject::Room)
     }
 
     /// Returns whether an earlier attempt of the command has created the room for this owner.
@@ -57,14 +64,11 @@ impl Target<'_> {
         &self,
         request: impl Future<Output = Result<T, Refusal>>,
     ) -> Result<(), Refusal> {
-        let has_existed = StoredRoom::read(self.store(), &self.jid).await?.is_some();
+        let has_existed = self.find_stored().await?.is_some();
         let Err(refusal) = request.await else {
             return Ok(());
         };
-        if has_existed
-            && !refusal.is_temporary()
-            && StoredRoom::read(self.store(), &self.jid).await?.is_none()
-        {
+        if has_existed && !refusal.is_temporary() && self.find_stored().await?.is_none() {
             return Ok(());
         }
         Err(refusal)
@@ -80,11 +84,9 @@ impl Target<'_> {
         if let Some(user) = &self.admin.user {
             return self.request_as(user, stanza).await;
         }
-        let node = &self.admin.node;
         let from = from.unwrap_or_else(|| self.jid.jid());
         let stanza = stanza::validated(&stanza, self.admin)?;
-        let request = node.rooms.command(&self.jid, from, stanza, &node.router);
-        match request.await {
+        match outgoing::command_room(self.admin, &self.jid, from, stanza).await {
             Ok(reply) => Ok(reply),
             Err(error) => Err(self.explain(error).await),
         }

@@ -111,8 +111,12 @@ impl Target<'_> {
 
     /// Lists the occupants with the operator's rights. A user must not get the result unfiltered.
     async fn all_occupants(&self) -> Result<Vec<RoomUserEntry>, Refusal> {
+        if !self.admin.may_see(&self.jid.jid()) {
+            return Err(self.not_found());
+        }
         let operator = Admin {
             user: None,
+            caller_domains: None,
             ..self.admin.clone()
         };
         let room = Target {

@@ -8,8 +8,11 @@ use xmpp_core::{BareJid, Jid, Kind};
 use crate::{Admin, Refusal};
 
 /// Reads an account, and queries the authentication backend if it has no row. An outage of the
-/// backend is an error.
+/// backend is an error. An account that is out of the caller's reach does not exist.
 pub(crate) async fn find(admin: &Admin, jid: &BareJid) -> Result<Option<Account>, Refusal> {
+    if !admin.may_see(&jid.jid()) {
+        return Ok(None);
+    }
     let directory = &admin.node.directory;
     match directory.find(jid).await? {
         None if query_backend(admin, jid, IfUnverifiable::Skip).await? => {
@@ -62,4 +65,5 @@ fn may_query_backend(admin: &Admin, jid: &Jid) -> bool {
         && admin.user.is_none()
         && jid.local().is_some()
         && admin.node.router.is_served(jid.domain())
+        && admin.may_see(jid)
 }

@@ -1,5 +1,7 @@
-//! The one function by which commands route stanzas, and its reach check.
+//! The only functions by which commands send stanzas. Each checks the caller's reach.
 
+use meerkat_router::boundary::Authority;
+use meerkat_router::hooks::IqResult;
 use meerkat_router::{Rejection, retry_later_error};
 use meerkat_storage::idempotency::NewKey;
 use xmpp_core::{BareJid, Condition, Element, ErrorType, Jid, Stanza, StanzaError, ns};
@@ -16,7 +18,7 @@ pub enum SendAs<'a> {
     Server,
     /// Like `Server`, but a rejection is returned.
     ServerForOperator,
-    /// A sender with owner privileges in a room, who need not be an occupant or within reach.
+    /// A sender with owner privileges in a room, who need not be an occupant.
     RoomOwner(&'a BareJid, &'a Jid, Option<Box<NewKey>>),
     /// The local author, if any, of a message that an operator has removed.
     RemovedAuthor(Option<&'a BareJid>),
@@ -47,14 +49,20 @@ pub async fn send_message(
         let error = retry_later_error().with_text("this node is out of service; use another");
         return Err(error.into());
     }
-    // A removal follows its message, as it does past a block.
-    if let (Some(from), Some(to)) = (&stanza.from, &stanza.to)
-        && !matches!(sender, SendAs::RemovedAuthor(_))
-    {
-        admin.check_tenant_reach(from, to).await?;
+    let from = match sender {
+        SendAs::RoomOwner(_, from, _) => Some(from),
+        // A removal follows its message, as it does past a block.
+        SendAs::RemovedAuthor(_) => None,
+        _ => stanza.from.as_ref(),
+    };
+    if let (Some(from), Some(to)) = (from, &stanza.to) {
+        admin.check_stanza_reach(from, to, &stanza).await?;
     }
     match sender {
-        SendAs::Caller(key) => return Box::pin(router.submit_from_api(user, stanza, key)).await,
+        SendAs::Caller(key) => {
+            let authority = user.map_or(Authority::Operator, |_| Authority::User);
+            return Box::pin(router.submit_from_api(authority, stanza, key)).await;
+        }
         SendAs::Operator => Box::pin(router.submit_as_operator(stanza)).await?,
         SendAs::Server => {
             Box::pin(router.send(stanza)).await;
@@ -63,12 +71,23 @@ pub async fn send_message(
         SendAs::RoomOwner(room, from, key) => {
             return Ok(Box::pin(admin.node.rooms.post(room, from, stanza, key, router)).await?);
         }
-        SendAs::EditedAuthor(key) => Box::pin(router.submit_correction(stanza, key)).await?,
+        SendAs::EditedAuthor(key) => {
+            Box::pin(router.submit_from_api(Authority::Correction, stanza, key)).await?;
+        }
         SendAs::RemovedAuthor(author) => {
             Box::pin(router.send_removal_notice(author, stanza)).await?;
         }
     }
     Ok(None)
+}
+
+/// Sends a request to a room with owner privileges, and returns the payload of the reply.
+pub async fn command_room(admin: &Admin, room: &BareJid, from: Jid, request: Stanza) -> IqResult {
+    admin
+        .check_stanza_reach(&from, &room.jid(), &request)
+        .await?;
+    let node = &admin.node;
+    node.rooms.command(room, from, request, &node.router).await
 }
 
 /// Returns the reason for a rejection that its condition does not show. The recipient's block is
@@ -82,7 +101,13 @@ pub async fn find_reason(
     if error.type_ == ErrorType::Wait {
         return None;
     }
-    if admin.check_tenant_reach(from, to).await.err().as_ref() == Some(error) {
+    if admin
+        .check_stanza_reach(from, to, stanza)
+        .await
+        .err()
+        .as_ref()
+        == Some(error)
+    {
         return Some(RefusalReason::OutOfReach);
     }
     if error.extra.as_deref().map(Element::ns) == Some(ns::BLOCKING_ERRORS) {

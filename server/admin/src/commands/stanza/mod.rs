@@ -458,7 +458,7 @@ fn new_id() -> String {
 /// silently, and archives others for their sender.
 pub(super) async fn check_recipient(admin: &Admin, from: &Jid, to: &Jid) -> Result<(), Refusal> {
     // A caller must not learn which accounts exist beyond its reach.
-    if let Err(error) = admin.check_tenant_reach(from, to).await {
+    if let Err(error) = admin.check_reach(from, to).await {
         let refusal = Refusal::from(error);
         let reason = (!refusal.is_temporary()).then_some(RefusalReason::OutOfReach);
         return Err(refusal.because(reason));

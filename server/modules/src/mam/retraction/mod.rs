@@ -16,6 +16,7 @@ use std::time::Duration;
 use arc_swap::ArcSwap;
 use meerkat_config::Config;
 use meerkat_router::account_cache::privacy::Traffic;
+use meerkat_router::boundary::Authority;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder};
 use meerkat_router::hooks::{MaybeReady, OnReceived, OnSent, RoutedStanza, Verdict};
 use meerkat_router::removal::Removal;
@@ -131,7 +132,7 @@ impl Retractions {
         routed: &RoutedStanza,
         router: &Arc<Router>,
     ) -> Result<Verdict, StoreError> {
-        if routed.is_removal_notice {
+        if routed.authority == Authority::Removal {
             return Ok(Verdict::Pass);
         }
         let edit = &routed.stanza;

@@ -3,14 +3,14 @@
 use std::sync::Arc;
 
 use smallvec::SmallVec;
-use xmpp_core::{BareJid, ns};
+use xmpp_core::BareJid;
 
 use super::PeerReceiver;
 use crate::Router;
+use crate::boundary::may_be_operator_change;
 use crate::hooks::{Delivered, DeliveredSession, RecipientSide, SenderSide};
 use crate::peers::RemoteDelivery;
 use crate::session::{Delivery, PutResult, Session};
-use crate::storable::CORRECTION;
 
 impl PeerReceiver {
     /// Puts the message into local mailboxes, calls the hooks, and reroutes it if a session did not
@@ -179,16 +179,6 @@ enum Outcome {
     Gone,
 }
 
-/// Returns whether a message may be an operator's removal or edit, which no block list stops. The
-/// sender's node has refused any other from a blocked JID, unless the block had not reached it yet.
-#[cold]
-fn passes_block_list(message: &RemoteDelivery, session: &Session) -> bool {
-    let payload = &message.sent.payload;
-    message.saved.is_some()
-        && (payload.has("retract", ns::RETRACTION) || payload.has("replace", CORRECTION))
-        && !session.privacy_list_denies(&message.sent)
-}
-
 fn put(
     router: &Arc<Router>,
     session: Option<Arc<Session>>,
@@ -198,7 +188,12 @@ fn put(
     let Some(session) = session else {
         return Outcome::Gone;
     };
-    if session.denies(&message.sent) && !passes_block_list(message, &session) {
+    let is_exempt = || {
+        message.saved.is_some()
+            && may_be_operator_change(&message.sent)
+            && !session.privacy_list_denies(&message.sent)
+    };
+    if session.denies(&message.sent) && !is_exempt() {
         return Outcome::Blocked;
     }
     // The message was delayed by a partition, and may have been delivered from the store since
