@@ -61,6 +61,21 @@ impl Config {
                 .any(|own| own.auth.directory == Some(kind))
     }
 
+    /// Returns the rules for the JWTs of a domain. A key of its own replaces both general keys.
+    pub fn jwt(&self, domain: &str) -> JwtSettings {
+        let mut settings = self.auth.jwt.clone();
+        let Some(own) = self.domain.iter().find(|own| own.name.as_str() == domain) else {
+            return settings;
+        };
+        let own = own.auth.jwt.clone();
+        if own.has_key() {
+            (settings.jwks_url, settings.secret) = (own.jwks_url, own.secret);
+        }
+        settings.issuer = own.issuer.or(settings.issuer);
+        settings.audience = own.audience.or(settings.audience);
+        settings
+    }
+
     /// Returns the entry of `general.hosts` with this name.
     pub fn host(&self, name: &str) -> Option<&Domain> {
         self.general.hosts.iter().find(|host| host.as_str() == name)
@@ -233,6 +248,31 @@ settings! {
         /// With `claim = "email"`: "required" accepts only tokens whose `email_verified` is true,
         /// "if-present" also those without that claim, and "ignored" all of them.
         restart email_verification: EmailVerification = EmailVerification::Required;
+        /// Accept only tokens whose claim is a JID with its domain. If false, a token with a bare
+        /// name logs in to that name on every domain that has the same key.
+        restart require_domain: bool = false;
+    }
+}
+
+settings! {
+    /// The JWTs of one domain.
+    pub struct DomainJwt {
+        /// The URL of this domain's public keys. With this or `secret`, the domain accepts no key
+        /// of `[auth.jwt]`.
+        restart jwks_url: Option<Uri> = None, like "\"https://login.example.com/.well-known/jwks.json\"";
+        /// The shared secret of this domain.
+        restart secret: Option<Secret> = None, like "\"a long random text\"";
+        /// Overrides `auth.jwt.issuer`.
+        restart issuer: Option<String> = None, like "\"https://login.example.com\"";
+        /// Overrides `auth.jwt.audience`.
+        restart audience: Option<String> = None, like "\"chat\"";
+    }
+}
+
+impl DomainJwt {
+    /// Whether the domain has a key of its own.
+    pub fn has_key(&self) -> bool {
+        self.jwks_url.is_some() || self.secret.is_some()
     }
 }
 

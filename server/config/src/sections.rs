@@ -5,9 +5,9 @@ use std::path::{Path, PathBuf};
 
 use crate::{
     Acme, AdminSettings, AnonymousSettings, Archiving, AuthBackend, ClientCertificateSettings,
-    Cluster, Component, Domain, DomainModules, Fast, HttpAuthSettings, JwtSettings, LdapSettings,
-    Limit, Limits, Listen, LogFilter, Modules, OidcSettings, OutboxSettings, S2s, Secret, Storage,
-    Tables, Tracing, Uri, Webhook, words,
+    Cluster, Component, Domain, DomainJwt, DomainModules, Fast, HttpAuthSettings, JwtSettings,
+    LdapSettings, Limit, Limits, Listen, LogFilter, Modules, OidcSettings, OutboxSettings, S2s,
+    Secret, Storage, Tables, Tracing, Uri, Webhook, words,
 };
 
 settings! {
@@ -427,5 +427,7 @@ settings! {
         new downgrade_protection: Option<bool> = None, like "false";
         /// Overrides `auth.directory`.
         restart directory: Option<AuthBackend> = None, like "\"internal\"";
+        /// The JWTs of this domain.
+        section jwt: DomainJwt = DomainJwt::default();
     }
 }

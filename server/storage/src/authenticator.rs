@@ -47,6 +47,8 @@ pub struct VerifiedIdentity {
     pub account: BareJid,
     /// The expiry time of the secret, if it has one.
     pub expires: Option<Millis>,
+    /// The time at which a token was issued, if it states a credible one.
+    pub issued: Option<Millis>,
 }
 
 impl VerifiedIdentity {
@@ -56,6 +58,7 @@ impl VerifiedIdentity {
         Some(VerifiedIdentity {
             account: BareJid::new(Some(user), domain).ok()?,
             expires: None,
+            issued: None,
         })
     }
 }

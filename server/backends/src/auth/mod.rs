@@ -50,7 +50,7 @@ pub fn open_authenticators(
         let authenticator: Box<dyn Authenticator> = match kind {
             AuthBackend::Http => Box::new(http::HttpAuth::new(&config.auth.http, timeout)?),
             AuthBackend::Ldap => Box::new(ldap::Ldap::new(&config.auth.ldap)?),
-            AuthBackend::Jwt => Box::new(jwt::Jwt::new(&config.auth.jwt, timeout)?),
+            AuthBackend::Jwt => Box::new(jwt::Jwt::new(config, timeout)?),
             AuthBackend::Oidc => Box::new(oidc::Oidc::new(&config.auth.oidc, 2 * timeout)?),
             AuthBackend::Internal | AuthBackend::Anonymous => continue,
         };

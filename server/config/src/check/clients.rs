@@ -54,7 +54,7 @@ impl Check<'_> {
             ),
             (
                 "auth.jwt.jwks_url",
-                uses(AuthBackend::Jwt) && !has_jwks && auth.jwt.secret.is_none(),
+                needs_general_jwt_key(config) && !has_jwks && auth.jwt.secret.is_none(),
                 "the \"jwt\" authentication backend without a secret",
             ),
             (
@@ -140,6 +140,7 @@ impl Check<'_> {
             self.single_sign_on(config);
         }
         self.client_certificates(config);
+        self.domain_jwts(config);
         self.url("general.http_url", &config.general.http_url, WEB);
         self.url("auth.http.url", &auth.http.url, WEB);
         self.url("auth.jwt.jwks_url", &auth.jwt.jwks_url, WEB);
@@ -172,6 +173,25 @@ impl Check<'_> {
                     format!("modules.websocket.origins[{at}]"),
                     ConfigErrorKind::Malformed { wanted },
                 );
+            }
+        }
+    }
+
+    fn domain_jwts(&mut self, config: &Config) {
+        for (index, domain) in config.domain.iter().enumerate() {
+            let (own, effective) = (&domain.auth.jwt, config.jwt(&domain.name));
+            let key = |name| format!("domain[{index}].auth.jwt.{name}");
+            self.url(&key("jwks_url"), &own.jwks_url, WEB);
+            if own.secret.as_ref().is_some_and(|it| it.reveal().is_empty()) {
+                self.report(key("secret"), ConfigErrorKind::Empty);
+            }
+            for (name, value) in [
+                ("issuer", effective.issuer),
+                ("audience", effective.audience),
+            ] {
+                if own.jwks_url.is_some() && value.is_none() {
+                    self.report(key(name), ConfigErrorKind::RequiredBy { by: "jwks_url" });
+                }
             }
         }
     }
@@ -234,4 +254,13 @@ impl Check<'_> {
             self.report(key.into(), ConfigErrorKind::Malformed { wanted });
         }
     }
+}
+
+/// Whether the "jwt" backend is used, and not only by domains that have their own keys.
+fn needs_general_jwt_key(config: &Config) -> bool {
+    let hosts = config.general.hosts.iter();
+    let mut with_jwt = hosts.filter(|host| config.auth_backend(host) == AuthBackend::Jwt);
+    config.uses_auth_backend(AuthBackend::Jwt)
+        && (config.domain.iter().all(|own| !own.auth.jwt.has_key())
+            || with_jwt.any(|host| !config.domain(host).auth.jwt.has_key()))
 }

@@ -103,6 +103,7 @@ fn resolved_toml_round_trips() {
         &mut config.auth.http.authorization,
         &mut config.auth.ldap.password,
         &mut config.auth.jwt.secret,
+        &mut config.domain.0[0].auth.jwt.secret,
         &mut config.auth.oidc.client_secret,
         &mut config.modules.filter.authorization,
         &mut config.modules.external_services.services.0[0].secret,

@@ -1,5 +1,6 @@
 //! Compares the credentials of a login with the account's present state.
 
+use meerkat_base::time::Millis;
 use meerkat_router::Router;
 use meerkat_router::access::{CheckAccess, Credentials, Denial, SaltDigest, Stage};
 use meerkat_router::account_cache::AccountInfo;
@@ -62,6 +63,24 @@ impl Access {
             credentials.recoveries = Some(count);
         }
         credentials
+    }
+
+    /// Invalidates the credentials of a login if a recovery has ended its JWT since that was
+    /// verified. They would otherwise count that recovery as an earlier one.
+    pub async fn recheck_token(
+        &self,
+        jid: &BareJid,
+        issued: Option<Millis>,
+        credentials: &mut Credentials,
+    ) {
+        if credentials.recoveries.is_some_and(|count| count > 0)
+            && !matches!(
+                self.directory.outlives_recovery(jid, issued).await,
+                Ok(true)
+            )
+        {
+            credentials.recoveries = Some(0);
+        }
     }
 
     /// Returns the account's number, and how often it has been recovered.

@@ -198,7 +198,7 @@ impl Access {
             None => self.remove_stored_password(jid).await?,
         }
         let rest = async {
-            self.end_sign_ins(account.number).await?;
+            self.end_sign_ins(&account).await?;
             // Without a local password, the tokens end only with their devices.
             self.devices.remove_all(account.number).await?;
             let is_recorded = self.record_recovery(&account).await?;

@@ -7,6 +7,7 @@ use std::num::NonZeroUsize;
 use std::time::Duration;
 
 use lru::LruCache;
+use meerkat_base::time::Millis;
 use meerkat_config::AuthBackend;
 use meerkat_storage::authenticator::{Authenticator, Listing, VerifiedIdentity};
 use meerkat_storage::openid::OpenIdProvider;
@@ -17,6 +18,7 @@ use tokio::time::{Instant, timeout};
 use xmpp_core::BareJid;
 
 use super::{AccountError, AccountManager, AccountResult};
+use crate::access::sign_in::last_recovery;
 
 /// The timeout of one request, including the time spent waiting for a permit.
 pub const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
@@ -114,12 +116,39 @@ impl AccountManager {
             .await?
             // A token can name any account.
             .filter(|identified| self.is_external(&identified.account));
-        if let Some(identified) = &identified
-            && !self.ensure_row(&identified.account).await?
-        {
-            return Err(AccountError::Banned(identified.account.clone()));
+        let Some(identified) = identified else {
+            return Ok(None);
+        };
+        if !self.ensure_row(&identified.account).await? {
+            return Err(AccountError::Banned(identified.account));
         }
-        Ok(identified)
+        let is_current = self.outlives_recovery(&identified.account, identified.issued);
+        Ok(is_current.await?.then_some(identified))
+    }
+
+    /// Returns false if the account logs in with JWTs, and a recovery has ended one with this `iat`.
+    pub(crate) async fn outlives_recovery(
+        &self,
+        jid: &BareJid,
+        issued: Option<Millis>,
+    ) -> Result<bool, AccountError> {
+        if self.config.load().account_backend(jid) != AuthBackend::Jwt {
+            return Ok(true);
+        }
+        let router = self.router()?;
+        let Some(account) = router.accounts().find(jid).get().await? else {
+            return Ok(true);
+        };
+        let reason = match (last_recovery(&router, account.number).await?, issued) {
+            (Some(_), None) => "the account was recovered, and iat is missing or in the future",
+            (Some(recovered), Some(issued)) if issued < recovered => {
+                "the token was issued before the account's recovery"
+            }
+            _ => return Ok(true),
+        };
+        let (user, domain) = (jid.local(), jid.domain());
+        tracing::info!(user, domain, %reason, "JWT rejected");
+        Ok(false)
     }
 
     /// Returns true if the authentication backend has deleted or disabled the account.

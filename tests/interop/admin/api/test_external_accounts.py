@@ -1,6 +1,4 @@
 """Commands for users of an external authentication backend who have not logged in yet, or were deleted."""
-import base64
-import hmac
 import json
 import threading
 import time
@@ -11,6 +9,7 @@ import pytest
 from meerkat_tests.server import DOMAIN, OTHER_DOMAIN, Account, Server, unique
 from meerkat_tests.waiting import eventually
 from support.graphql import GraphQL, as_user
+from support.logins import signed_jwt
 from support.moderation import await_unban, is_banned
 from support.rooms import light_room, refusal
 
@@ -55,19 +54,11 @@ def own(tmp_path_factory):
         backend.shutdown()
 
 
-def sign(claims):
-    def encode(data):
-        return base64.urlsafe_b64encode(data).rstrip(b"=")
-
-    signed = b".".join(encode(json.dumps(part).encode()) for part in ({"alg": "HS256"}, claims))
-    return (signed + b"." + encode(hmac.digest(JWT_SECRET.encode(), signed, "sha256"))).decode()
-
-
 def new_user(server, domain):
     """Returns a user that only the backend knows."""
     name = unique("user")
     if domain == JWT_DOMAIN:
-        return Account(server, f"{name}@{domain}", sign({"sub": name, "exp": int(time.time()) + 600}))
+        return Account(server, f"{name}@{domain}", signed_jwt(JWT_SECRET, {"sub": name, "exp": int(time.time()) + 600}))
     server.passwords[name] = f"secret of {name}"
     return Account(server, f"{name}@{domain}", server.passwords[name])
 
@@ -184,9 +175,8 @@ def test_removal_queries_the_http_backend(own):
     assert refusal(own, "account/removeUser", user=f"unknown@{HTTP_DOMAIN}")[1] == "notFound"
 
 
-@both_backends
-def test_a_recovery_ends_sessions_and_leaves_the_password_to_the_backend(own, log_in, domain):
-    user = new_user(own, domain)
+def test_a_recovery_ends_sessions_and_leaves_the_password_to_the_backend(own, log_in):
+    user = new_user(own, HTTP_DOMAIN)
     thief = log_in(user, "thief")
     assert refusal(own, "account/recover", user=user.jid, password="a new password")[:2] == (403, "notAllowed")
     output = own.ctl("account", "recover", "--user", user.jid, "--external")

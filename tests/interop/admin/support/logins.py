@@ -2,6 +2,7 @@
 
 import asyncio
 import base64
+import hmac
 import json
 import os
 import subprocess
@@ -42,6 +43,14 @@ def logs_in(account, server=None):
         assert "temporary" not in str(refusal)
         return False
     return True
+
+
+def signed_jwt(secret, claims):
+    def encode(data):
+        return base64.urlsafe_b64encode(data).rstrip(b"=")
+
+    signed = b".".join(encode(json.dumps(part).encode()) for part in ({"alg": "HS256"}, claims))
+    return (signed + b"." + encode(hmac.digest(secret.encode(), signed, "sha256"))).decode()
 
 
 def bearer(server, token):

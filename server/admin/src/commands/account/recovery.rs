@@ -1,8 +1,10 @@
 //! `meerkatctl account recover`: ends all access to a compromised account.
 
 use std::fmt;
+use std::time::Duration;
 
 use meerkat_base::random::random_id;
+use meerkat_config::AuthBackend;
 use meerkat_modules::muc::record::rooms_of;
 use meerkat_services::access::Recovery;
 use meerkat_services::accounts::AccountError;
@@ -29,7 +31,8 @@ pub struct Recover {
     #[arg(long, conflicts_with = "password")]
     #[serde(skip)]
     pub password_stdin: bool,
-    /// Set no password, because an external backend manages it. Change it there first
+    /// Set no password, because an external backend manages it. Change it there first. JWTs that
+    /// were issued until now are refused
     #[arg(long, conflicts_with_all = ["password", "password_stdin"])]
     #[serde(default)]
     pub external: bool,
@@ -142,6 +145,13 @@ pub(super) async fn recover(
         return Err(AccountError::Missing(jid).into());
     }
     let recovery = admin.node.access.recover(&jid, password).await?;
+    let backend = admin.node.config().account_backend(&jid);
+    if matches!(backend, AuthBackend::Jwt | AuthBackend::Oidc) {
+        // `iat` counts whole seconds, so the tokens of the recovery's second are refused. One that
+        // the caller obtains after this command must work.
+        let rest = 1_000 - admin.node.router.now() % 1_000;
+        tokio::time::sleep(Duration::from_millis(rest)).await;
+    }
     let browser_sessions = recovery.issued.iter().filter(|it| it.is_browser()).count() as u64;
     let ended = EndedAccess {
         app_passwords: recovery.issued.len() as u64 - browser_sessions,
@@ -158,6 +168,12 @@ pub(super) async fn recover(
     } else {
         " and has a new password"
     };
+    let jwts = match backend {
+        AuthBackend::Jwt => {
+            ", and all JWTs issued so far. This account's new JWTs need the claim `iat`"
+        }
+        _ => "",
+    };
     let mut reset_link = None;
     if arguments.reset_link {
         let link = invite::reset_password(admin, jid.as_str(), false).await;
@@ -171,7 +187,7 @@ pub(super) async fn recover(
     Ok(RecoveredAccount {
         reset_link,
         jid: jid.to_string(),
-        message: format!("The account {jid} was recovered{password}. Ended: {ended}"),
+        message: format!("The account {jid} was recovered{password}. Ended: {ended}{jwts}"),
         ended,
         review: review(admin, &recovery).await?,
         not_ended: not_ended(admin, &recovery, is_external),
@@ -222,9 +238,15 @@ fn not_ended(admin: &Admin, recovery: &Recovery, is_external: bool) -> Vec<Strin
              and recover the account again"
                 .to_owned(),
         );
+    } else if config.account_backend(&recovery.account.jid) == AuthBackend::Jwt {
+        lines.push(
+            "The login at the service that signs the JWTs. If the intruder can still obtain one, end \
+             that login and recover the account again"
+                .to_owned(),
+        );
     } else if is_external {
         lines.push(
-            "The password or JWT in the authentication backend. If it is still valid, replace it \
+            "The password in the authentication backend. If it is still valid, replace it \
              and recover the account again"
                 .to_owned(),
         );

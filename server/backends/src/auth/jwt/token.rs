@@ -14,6 +14,9 @@ use xmpp_core::BareJid;
 
 /// The tolerated clock skew.
 const LEEWAY_SECONDS: f64 = 5.0;
+/// An `iat` that is further in the future is ignored. One in milliseconds would otherwise be later
+/// than every recovery of the account.
+const ISSUED_LEEWAY_SECONDS: f64 = 300.0;
 
 /// A token whose signature has not been verified.
 pub struct Token<'a> {
@@ -52,6 +55,8 @@ pub enum Rejection {
     Audience,
     #[error("the claim named by auth.jwt.claim is missing or not a valid JID or localpart")]
     NoAccount,
+    #[error("the token names no domain, which auth.jwt.require_domain requires")]
+    NoDomain,
     #[error("the token is for an account of another domain")]
     OtherDomain,
     #[error("the token is for another user")]
@@ -149,6 +154,8 @@ impl Claims {
         let name = identifier(&claims[&settings.claim]).ok_or(Rejection::NoAccount)?;
         let account = if name.contains('@') {
             BareJid::parse(&name)
+        } else if settings.require_domain {
+            return Err(Rejection::NoDomain);
         } else {
             BareJid::new(Some(&name), domain)
         };
@@ -162,9 +169,12 @@ impl Claims {
         if settings.claim == "email" {
             self.check_email(settings.email_verification)?;
         }
+        let issued = claims["iat"].as_f64();
+        let issued = issued.filter(|time| *time <= now + ISSUED_LEEWAY_SECONDS);
         Ok(VerifiedIdentity {
             account,
             expires: Some((expires * 1000.0) as u64),
+            issued: issued.map(|time| (time * 1000.0) as u64),
         })
     }
 

@@ -11,11 +11,11 @@ mod record;
 
 use bytes::Bytes;
 use meerkat_base::time::Millis;
-use meerkat_config::Config;
+use meerkat_config::{AuthBackend, Config};
 use meerkat_router::Router;
 use meerkat_storage::push::PushRecord;
 use meerkat_storage::records::{Collection, decode, encode};
-use meerkat_storage::{AccountNumber, Capability, StoreError};
+use meerkat_storage::{Account, AccountNumber, Capability, StoreError};
 use xmpp_core::BareJid;
 
 use super::Access;
@@ -149,18 +149,21 @@ impl Access {
         update(&*self.router()?, owner, end).await
     }
 
-    /// Ends all issued credentials, an unused approval, and the provider's present tokens. The
-    /// caller ends what they have obtained.
-    pub(super) async fn end_sign_ins(&self, owner: AccountNumber) -> Result<(), StoreError> {
+    /// Ends all issued credentials, an unused approval, and the present tokens of the provider or
+    /// the JWT issuer. The caller ends what they have obtained.
+    pub(super) async fn end_sign_ins(&self, account: &Account) -> Result<(), StoreError> {
         let router = self.router()?;
+        let uses_jwt = self.config.load().account_backend(&account.jid) == AuthBackend::Jwt;
         let end = |all: &mut SignIns| {
             all.remove(|_| true);
-            match all.binding {
-                Binding::Bound(_) => all.recovered = router.now(),
-                Binding::Approved | Binding::Unbound => all.binding = Binding::Unbound,
+            if all.binding == Binding::Approved {
+                all.binding = Binding::Unbound;
+            }
+            if uses_jwt || all.binding != Binding::Unbound {
+                all.recovered = all.recovered.max(router.now());
             }
         };
-        update(&router, owner, end).await
+        update(&router, account.number, end).await
     }
 
     /// Removes the push registrations that were enabled with the selected credentials. They no
@@ -218,6 +221,14 @@ pub(crate) async fn list(
             expires,
         });
     Ok(active.collect())
+}
+
+/// Returns the time before which the account's tokens are refused, if it was ever recovered.
+pub(crate) async fn last_recovery(
+    router: &Router,
+    owner: AccountNumber,
+) -> Result<Option<Millis>, StoreError> {
+    Ok(Some(read(router, owner).await?.recovered).filter(|time| *time > 0))
 }
 
 async fn read(router: &Router, owner: AccountNumber) -> Result<SignIns, StoreError> {

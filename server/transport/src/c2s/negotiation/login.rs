@@ -1,6 +1,7 @@
 //! Looks up and verifies SCRAM credentials, passwords and tokens during a login, and records its
 //! outcome.
 
+use meerkat_base::time::Millis;
 use meerkat_router::access::{Credentials, Denial, Stage};
 use meerkat_services::access::sign_in::AppPasswords;
 use meerkat_services::accounts::AccountError;
@@ -37,6 +38,8 @@ pub(super) struct LoginState {
     pub proof: Option<Proof>,
     /// The account's app passwords, until the client has proved one.
     pub app_passwords: Option<Box<AppPasswords>>,
+    /// The `iat` of the JWT that has authenticated the login.
+    issued: Option<Millis>,
     /// The password of a successful PLAIN login.
     password: Option<Password>,
     /// All credentials of the account, during a PLAIN login.
@@ -91,6 +94,7 @@ impl Negotiator {
                 _ => AuthError::Unavailable,
             })?
             .ok_or(AuthError::WrongPassword)?;
+        self.login.issued = identified.issued;
         self.login.proof = Some(Proof::Secret(Grant {
             until: identified.expires,
             ..Grant::default()
@@ -225,7 +229,11 @@ impl Negotiator {
         self.accept_app_password(self.negotiation.proved_secret());
         let proof = self.login.proof();
         let salt = proof.salt();
-        let credentials = Box::pin(self.c2s.access.credentials(account, salt.as_deref())).await;
+        let access = &self.c2s.access;
+        let mut credentials = Box::pin(access.credentials(account, salt.as_deref())).await;
+        if !mechanism.is_token() && credentials.recoveries.is_some() {
+            Box::pin(access.recheck_token(account, self.login.issued, &mut credentials)).await;
+        }
         let mark = self.login.revocable.as_deref();
         let device = mark.and_then(|mark| proof.device_login(mark)).map(Box::new);
         self.login.credentials = Credentials {

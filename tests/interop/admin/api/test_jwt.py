@@ -1,0 +1,91 @@
+"""The domains to which a JWT logs in, and its end at a recovery."""
+import subprocess
+import time
+
+import pytest
+from meerkat_tests.server import DOMAIN, OTHER_DOMAIN, SUBDOMAIN, Account, Server
+from support.clusters import running_cluster
+from support.graphql import as_user
+from support.logins import bearer, logged, logs_in, signed_jwt
+
+GENERAL, OWN = "the secret of most domains", "the secret of one domain"
+JWT = {"directory": "jwt", "jwt": {"secret": GENERAL}}
+
+
+def accepts(server, domain, secret, **claims):
+    """Returns whether a token logs in as ann, on which XMPP and the user API must agree."""
+    account = Account(server, f"ann@{domain}", signed_jwt(secret, {"sub": "ann", "exp": int(time.time()) + 600, **claims}))
+    is_accepted = logs_in(account)
+    answer = as_user(account).query("session.countResources")
+    assert answer.value == 0 if is_accepted else answer.rejection == (401, "wrong_credentials")
+    return is_accepted
+
+
+def test_a_domain_with_its_own_key_or_audience_shares_no_tokens(start_server):
+    domains = [{"name": OTHER_DOMAIN, "auth": {"jwt": {"secret": OWN}}},
+               {"name": SUBDOMAIN, "auth": {"jwt": {"audience": "a"}}}]
+    server = start_server({"auth": JWT, "domain": domains})
+    assert "unsafe combination" not in server.log_text()
+    tokens = {DOMAIN: {"secret": GENERAL}, OTHER_DOMAIN: {"secret": OWN}, SUBDOMAIN: {"secret": GENERAL, "aud": "a"}}
+    for owner, token in tokens.items():
+        assert [domain for domain in tokens if accepts(server, domain, **token)] == [owner]
+    assert not accepts(server, DOMAIN, OWN, sub=f"ann@{DOMAIN}")
+
+    # As for the general key, a change needs a restart.
+    domains[0]["auth"]["jwt"]["secret"] = "the next secret"
+    server.secrets |= {GENERAL, OWN, "the next secret"}
+    server.configure({"auth": JWT, "domain": domains})
+    assert [change["key"] for change in server.call("server/reload")["needRestart"]] == ["domain[0].auth.jwt.secret"]
+    assert accepts(server, OTHER_DOMAIN, OWN, jti="not remembered")
+
+
+def test_a_full_jid_logs_in_to_one_domain_and_can_be_required(start_server):
+    server = start_server({"auth": {**JWT, "jwt": {"secret": GENERAL, "require_domain": True}}})
+    assert "warnings" not in server.call("domain/add", domain="added.example")
+    assert "unsafe combination" not in server.log_text()
+    assert accepts(server, DOMAIN, GENERAL, sub=f"ann@{DOMAIN}")
+    assert not accepts(server, OTHER_DOMAIN, GENERAL, sub=f"ann@{DOMAIN}")
+    with logged(server, "auth.jwt.require_domain"):
+        assert not accepts(server, DOMAIN, GENERAL)
+
+
+@pytest.mark.parametrize("hosts, own, error", [
+    ([DOMAIN], {"secret": OWN}, None),
+    ([DOMAIN, OTHER_DOMAIN], {"secret": OWN}, "auth.jwt.jwks_url"),
+    ([DOMAIN], {"secret": ""}, "domain[0].auth.jwt.secret"),
+    ([DOMAIN], {"jwks_url": "https://127.0.0.1/keys", "issuer": "us"}, "domain[0].auth.jwt.audience"),
+])
+def test_each_domain_needs_a_usable_key(tmp_path, hosts, own, error):
+    domain = {"name": DOMAIN, "auth": {"jwt": own}}
+    server = Server(tmp_path, {"general": {"hosts": hosts}, "auth": {"directory": "jwt"}, "domain": [domain]})
+    done = subprocess.run([server.program, "--check", "--config", server.config, "--data", server.data],
+                          capture_output=True, text=True)
+    server.release_ports()
+    assert f" {error}: " in done.stderr if error else done.returncode == 0
+
+
+def check_recovery(server, other):
+    """Recovers an account on `server`, and tries its tokens on `other`."""
+    stolen = {"iat": int(time.time()), "exp": int(time.time()) + 600}
+    assert accepts(other, DOMAIN, GENERAL, **stolen) and accepts(other, DOMAIN, GENERAL)
+    assert "need the claim `iat`" in server.ctl("account", "recover", "--user", f"ann@{DOMAIN}", "--external")
+    assert accepts(other, DOMAIN, GENERAL, iat=int(time.time()))
+    with logged(other, "issued before the account's recovery"):
+        assert not accepts(other, DOMAIN, GENERAL, **stolen)
+    assert bearer(other, signed_jwt(GENERAL, {"sub": "ann", **stolen})) != "success"
+    with logged(other, "iat is missing"):
+        assert not accepts(other, DOMAIN, GENERAL)
+    assert not accepts(other, DOMAIN, GENERAL, iat=stolen["iat"] * 1000)
+    # Other accounts need no iat.
+    assert accepts(other, OTHER_DOMAIN, GENERAL)
+
+
+def test_a_recovery_ends_the_earlier_jwts(start_server):
+    server = start_server({"auth": JWT})
+    check_recovery(server, server)
+
+
+@pytest.mark.long
+def test_a_recovery_ends_the_earlier_jwts_on_other_nodes(tmp_path_factory):
+    with running_cluster(tmp_path_factory, settings={"auth": JWT}) as nodes:
+        check_recovery(nodes[0], nodes[1])
