@@ -1,6 +1,7 @@
 //! Checks of the repository itself: its layers, its references, and the generated parts of its
 //! documents.
 
+mod addresses;
 mod citations;
 mod commands;
 mod hook_order;

@@ -299,7 +299,7 @@ async def relayed_packets():
     """Ten calls of coturn's client to an echo server, in turns through Meerkat and coturn."""
     peer, server = await Namespace().start(), Meerkat()
     lab.spawn([*peer.prefix, "turnutils_peer", f"-L{peer.address}"], server.folder / "peer.log")
-    await enable_turn(server, ", allocations_per_account = 99")
+    await enable_turn(server, f", allocations_per_account = 99, private_peers = {[peer.address]}")
     coturn = types.SimpleNamespace(address=lab.new_host("turn")[1])
     options = f"-n -L {coturn.address} -E {coturn.address} -a -u user:secret -r lab --no-cli --no-tls --no-dtls --db=turn.db --pidfile=turn.pid"
     coturn.process = lab.spawn(["turnserver", *options.split(), "--log-file=stdout"], server.folder / "coturn.log")

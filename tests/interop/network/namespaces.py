@@ -13,9 +13,10 @@ class Namespace:
     def __init__(self, router=None):
         self.router, self.number = router, next(_numbers)
         # The lab has all documentation addresses on loopback, so the range of RFC 2544 stands for the internet.
+        # A relay must list it in `private_peers`. The IPv6 range is the former 6bone (RFC 3701): global, but unassigned.
         network = f"{'192.168' if router else '198.18'}.{self.number}"
         self.gateway, self.address = f"{network}.1", f"{network}.2"
-        self.gateway6, self.address6 = (f"2001:db8:18:{self.number}::{host}" for host in (1, 2))
+        self.gateway6, self.address6 = (f"3ffe:0:18:{self.number}::{host}" for host in (1, 2))
 
     async def start(self):
         pid = lab.spawn(["unshare", "--net", "sleep", "infinity"], lab.FOLDER / "namespaces.log").pid

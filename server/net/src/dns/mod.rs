@@ -1,5 +1,6 @@
 //! DNS queries: SRV records, addresses, and answers that a trusted resolver has validated.
 
+mod special_purpose;
 mod zone;
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
@@ -16,6 +17,7 @@ use meerkat_config::Config;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 
+pub use special_purpose::{is_global, is_public, special_purpose_ranges};
 pub use zone::Zone;
 
 const QUERY_TIMEOUT: Duration = Duration::from_secs(3);
@@ -263,29 +265,4 @@ fn resolver(
     builder.options_mut().negative_max_ttl = Some(NEGATIVE_TTL);
     builder.options_mut().cache_size = CACHED_ANSWERS;
     builder.build()
-}
-
-/// Whether an address is public, and thus safe to connect to for a name from an untrusted source.
-pub fn is_public(address: IpAddr) -> bool {
-    let inner = |high: u16, low: u16| {
-        is_public(Ipv4Addr::from(u32::from(high) << 16 | u32::from(low)).into())
-    };
-    match address.to_canonical() {
-        IpAddr::V4(v4) => {
-            // "This network", shared address space (RFC 6598), protocol assignments, and multicast
-            // and above.
-            let is_special = matches!(
-                v4.octets(),
-                [0, ..] | [100, 64..128, ..] | [192, 0, 0, _] | [224..=255, ..]
-            );
-            !(is_special || v4.is_private() || v4.is_loopback() || v4.is_link_local())
-        }
-        IpAddr::V6(v6) => match v6.segments() {
-            // NAT64 and 6to4 addresses embed an IPv4 address. Teredo addresses embed an obfuscated
-            // one.
-            [0x64, 0xff9b, 0, 0, 0, 0, high, low] | [0x2002, high, low, ..] => inner(high, low),
-            [0x2001, 0, ..] => false,
-            [first, ..] => first >> 13 == 1,
-        },
-    }
 }

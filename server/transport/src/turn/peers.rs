@@ -6,7 +6,7 @@ use std::net::{IpAddr, Ipv6Addr, SocketAddr, UdpSocket};
 use std::ops::RangeInclusive;
 
 use meerkat_config::{Network, Turn};
-use meerkat_net::dns::is_public;
+use meerkat_net::dns::is_global;
 use meerkat_services::turn::RelayReport;
 
 use super::protocol::Route;
@@ -96,7 +96,8 @@ impl PeerPolicy {
     }
 
     fn is_outside(&self, peer: IpAddr) -> bool {
-        is_public_peer(peer) && !contains(&self.local, peer) && !contains(&self.denied, peer)
+        // NAT64 and 6to4 addresses are not global, so none can embed a node's own address.
+        is_global(peer) && !contains(&self.local, peer) && !contains(&self.denied, peer)
     }
 }
 
@@ -123,12 +124,6 @@ pub fn is_local(address: IpAddr) -> io::Result<bool> {
             _ => Err(error),
         },
     }
-}
-
-/// NAT64 and 6to4 addresses are refused, since they could embed a node's own address.
-fn is_public_peer(peer: IpAddr) -> bool {
-    let embeds_ipv4 = matches!(peer, IpAddr::V6(v6) if matches!(v6.segments()[0], 0x64 | 0x2002));
-    is_unicast(peer) && !embeds_ipv4 && is_public(peer)
 }
 
 /// The unspecified and IPv4-mapped addresses lead to other addresses than they seem to
@@ -179,12 +174,12 @@ mod tests {
     #[test]
     fn internal_addresses_are_forbidden_in_every_notation() {
         let peers = "0.0.0.0:53 0.1.2.3:53 127.0.0.1:53 10.1.2.3:53 172.16.0.1:53 192.168.1.1:53
-            169.254.169.254:53 100.64.0.1:53 224.0.0.251:53 255.255.255.255:53 203.0.113.9:0
+            169.254.169.254:53 100.64.0.1:53 224.0.0.251:53 255.255.255.255:53 100.128.0.9:0
             [::]:53 [::1]:53 [::127.0.0.1]:53 [::ffff:127.0.0.1]:53 [::ffff:198.51.100.1]:53
             [fe80::1]:53 [fd00::1]:53 [ff02::1]:53 [2002:c633:6401::1]:53 [2001::1]:53
-            [64:ff9b::198.51.100.1]:53";
-        assert_eq!(routes(&[], peers), [Route::Forbidden; 22]);
-        let public = "203.0.113.9:53 203.0.113.9:3478 [2001:db8::9]:53";
+            [64:ff9b::198.51.100.1]:53 198.18.0.1:53 203.0.113.9:53 [2001:2::1]:53";
+        assert_eq!(routes(&[], peers), [Route::Forbidden; 25]);
+        let public = "100.128.0.9:53 100.128.0.9:3478 [3ffe::9]:53";
         assert_eq!(routes(&[], public), [Route::Network; 3]);
     }
 

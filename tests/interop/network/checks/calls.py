@@ -161,7 +161,8 @@ async def turn_serves_coturns_client():
     peer, server = await Namespace().start(), Meerkat()
     lab.spawn([*peer.prefix, "turnutils_peer", f"-L{peer.address}", f"-L{peer.address6}"], server.folder / "peer.log")
     addresses = [server.address, peer.gateway6]
-    await enable_turn(server, f", tls_port = 5349, allocations_per_account = 99, public_addresses = {addresses}")
+    await enable_turn(server, f", tls_port = 5349, allocations_per_account = 99, public_addresses = {addresses}, "
+                              f"private_peers = {[peer.address]}")
     login, echo = await credentials(await client(server)), f"-e {peer.address}"
     modes = {"channels": echo, "indications": f"-s {echo}", "TCP": f"-t {echo}", "TCP, odd sizes": f"-t -l 201 {echo}",
              "TLS": f"-t -S -p 5349 {echo}", "IPv6": f"-x -e {peer.address6}", "between clients": "-y"}
@@ -177,15 +178,16 @@ async def turn_relays_only_to_public_peers():
     public = [peer.address, peer.address6]
     private = ["10.71.0.1", "100.71.0.1", "169.254.71.1", "172.31.71.1", "192.0.0.71", "192.168.171.1", "240.71.0.1",
                "64:ff9b::a47:1", "2002:a47:1::1", "2002:c612:4701::1", "fd71::1"]
-    own = ["127.0.0.1", "::1", server.address, peer.gateway, "2001:db8:71::2"]
+    own = ["127.0.0.1", "::1", server.address, peer.gateway, "3ffe:0:71::2"]
     peer.add_addresses(private)
-    lab.shell("ip address add 2001:db8:71::1 dev lo && ip address add 2001:db8:71::2 dev lo && "
-              "ip route add local 2001:db8:72::/64 dev lo")
+    lab.shell("ip address add 3ffe:0:71::1 dev lo && ip address add 3ffe:0:71::2 dev lo && "
+              "ip route add local 3ffe:0:72::/64 dev lo")
     lab.spawn([*peer.prefix, "turnutils_peer", *(f"-L{address}" for address in public + private)], server.folder / "peer.log")
     lab.spawn(["turnutils_peer", *(f"-L{address}" for address in own)], server.folder / "own.log")
     # A refused client leaves its allocations behind, most of them on even ports.
-    limits = 'allocations_per_account = 99, relay_ports = "51000-51999"'
-    await enable_turn(server, f', {limits}, public_addresses = ["{server.address}", "2001:db8:71::1"]')
+    listed = f"private_peers = {[peer.address]}"
+    limits = f'allocations_per_account = 99, relay_ports = "51000-51999", {listed}'
+    await enable_turn(server, f', {limits}, public_addresses = ["{server.address}", "3ffe:0:71::1"]')
     login = await credentials(await client(server))
 
     async def reached(peers, mode=""):
@@ -193,13 +195,13 @@ async def turn_relays_only_to_public_peers():
         outputs = await asyncio.gather(*(uclient(server.address, login, option) for option in options))
         return [peer for peer, output in zip(peers, outputs, strict=True) if re.search("tot_recv_msgs=[1-9]", output)]
 
-    has(await uclient(server.address, login, "-c -x -e 2001:db8:72::7"), "error 403")
+    has(await uclient(server.address, login, "-c -x -e 3ffe:0:72::7"), "error 403")
     everything = [*public, *private, *own, "0.0.0.0", "::", "::ffff:127.0.0.1"]
     assert (peers := await reached(everything)) == public, peers
     assert (peers := await reached([public[0], *own], "-s")) == public[:1], peers
     # The same listeners are reached once their networks are listed, except at the relay's own address.
     file = server.folder / "meerkat.toml"
-    file.write_text(file.read_text().replace("enabled = true, ip", 'enabled = true, private_peers = ["0.0.0.0/0", "::/0"], ip'))
+    file.write_text(file.read_text().replace(listed, 'private_peers = ["0.0.0.0/0", "::/0"]'))
     await server.ctl("server reload")
     assert (peers := await reached([*private, *own])) == [peer for peer in private + own if peer != server.address], peers
 

@@ -135,12 +135,13 @@ async def the_manuals_coturn_relays_only_to_public_addresses():
     guide = Guide(Path(__file__).resolve().parents[4] / "docs/features/calls.md")
     [turn], [services] = (guide.take("An external server", language) for language in ("ini", "toml"))
     # Every peer is an address of this network namespace, with an echo server of this check.
-    relay6, public = "2001:db8:70::1", [lab.new_host("peer")[1], "2001:db8:70::2"]
+    relay6, public = "3ffe:0:70::1", [lab.new_host("peer")[1], "3ffe:0:70::2"]
     private = ["10.70.0.1", "100.70.0.1", "169.254.70.1", "172.31.70.1", "192.0.0.70", "192.168.70.1", "198.19.70.1", "240.70.0.1",
                "64:ff9b::a46:1", "2002:a46:1::1", "fd70::1"]
     lab.shell(" && ".join(f"ip address add {address} dev lo" for address in (relay6, public[1], *private)))
     lab.spawn(["turnutils_peer", *(f"-L{address}" for address in public + private)], lab.FOLDER / "peer.log")
-    host = await coturn(turn.text, relay6)
+    # The lab's IPv4 hosts have documentation addresses, which the manual denies.
+    host = await coturn(f"{turn.text}\nallowed-peer-ip={public[0]}\n", relay6)
     unguarded = await coturn(re.sub("denied-peer-ip=.*|no-multicast-peers", "", turn.text), relay6)
     server = await Meerkat(services.text.replace("turn.example.com", host)).start()
     listed = await (await client(server)).ask(server.domain, "<services xmlns='urn:xmpp:extdisco:2' type='turn'/>")
