@@ -2,6 +2,7 @@
 
 use meerkat_config::Limit;
 use meerkat_tests::services::redis::{Kind, RedisServer};
+use xmpp_core::BareJid;
 
 use crate::redis::fixture::{Fixture, PASSWORD};
 
@@ -280,6 +281,19 @@ async fn failed_logins_count_for_both_servers_together() {
             .expect_err("a wrong password");
     }
     attempt(0, "192.0.2.9", "juliet", PASSWORD)
+        .await
+        .expect_err("too many failed");
+    // A new password has counters of its own, which are shared too.
+    let juliet = BareJid::parse("juliet@localhost").expect("an address");
+    let change = fixture.nodes[1]
+        .access
+        .change_password(&juliet, "new", None);
+    change.await.expect("changes");
+    for failed in 0..6 {
+        let answer = attempt(failed % 2, "192.0.2.9", "juliet", "wrong").await;
+        assert!(answer.expect_err("wrong").contains("not-authorized"));
+    }
+    attempt(0, "192.0.2.9", "juliet", "new")
         .await
         .expect_err("too many failed");
 }

@@ -9,6 +9,7 @@ mod check;
 mod clients;
 mod holdings;
 mod login_reads;
+mod password_version;
 pub mod sign_in;
 
 use std::sync::{Arc, Weak};

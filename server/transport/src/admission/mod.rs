@@ -3,6 +3,7 @@
 //! All counters are bounded, either by the open connections or by an LRU cache. IPv6 addresses are
 //! grouped by /64 prefix, because one host controls a whole prefix.
 
+mod current;
 mod logins;
 pub mod pacing;
 pub mod reserve;
@@ -21,6 +22,7 @@ use std::time::Duration;
 use ahash::RandomState;
 use arc_swap::ArcSwap;
 use meerkat_config::{Config, Limit};
+use meerkat_services::access::Access;
 use meerkat_storage::Cache;
 use meerkat_storage::cache::Attempt;
 use meerkat_telemetry::limit::LimitKind;
@@ -28,6 +30,7 @@ use parking_lot::Mutex;
 use tokio::time::Instant;
 use xmpp_core::BareJid;
 
+use current::CurrentPasswords;
 use logins::Logins;
 use shared::SharedLoginCounters;
 
@@ -39,6 +42,8 @@ pub struct Admission {
     logins: Mutex<Logins>,
     /// Cluster-wide counters of failed logins, if a shared cache is configured.
     shared: Option<SharedLoginCounters>,
+    /// `None` for a listener on which no account logs in.
+    current: Option<Arc<CurrentPasswords>>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -90,18 +95,25 @@ impl Admission {
         let settings = Settings::new(config);
         Admission {
             open: Arc::default(),
-            logins: Mutex::new(Logins::new(
-                settings.failed_per_address,
-                settings.failed_per_account,
-            )),
+            logins: Mutex::new(settings.logins()),
             settings: ArcSwap::from_pointee(settings),
             shared: None,
+            current: None,
         }
     }
 
     /// Also counts failed logins in a shared cache. All nodes must use the same `secret`.
     pub fn shared(mut self, cache: Arc<dyn Cache>, secret: &[u8]) -> Admission {
         self.shared = Some(SharedLoginCounters::new(cache, secret));
+        self
+    }
+
+    /// Lets an account log in with a new password, whatever has failed against the old one. Call it
+    /// after [`Admission::shared`].
+    pub fn for_accounts(mut self, access: Arc<Access>) -> Admission {
+        let shared = self.shared.as_ref().map(SharedLoginCounters::second_set);
+        let current = CurrentPasswords::new(access, &self.settings.load(), shared);
+        self.current = Some(Arc::new(current));
         self
     }
 
@@ -113,7 +125,10 @@ impl Admission {
         if (before.failed_per_address, before.failed_per_account)
             != (after.failed_per_address, after.failed_per_account)
         {
-            *self.logins.lock() = Logins::new(after.failed_per_address, after.failed_per_account);
+            *self.logins.lock() = after.logins();
+            if let Some(current) = &self.current {
+                current.reset(&after);
+            }
         }
         self.settings.store(Arc::new(after));
     }
@@ -162,8 +177,18 @@ impl Admission {
     /// Checks whether a login attempt is allowed. One account's failures never block another
     /// account.
     pub async fn may_log_in(&self, address: IpAddr, account: &BareJid) -> Result<(), LimitKind> {
-        self.check_locally(address, account)?;
-        self.share(address, account.as_str(), Attempt::Check).await
+        let by_name = match self.check_locally(address, account) {
+            Ok(()) => self.share(address, account.as_str(), Attempt::Check).await,
+            refusal => refusal,
+        };
+        if let (Err(_), Some(current)) = (by_name, &self.current) {
+            let settings = **self.settings.load();
+            // Boxed, so that other logins do not pay for the size of this future.
+            if Box::pin(current.allows(&settings, Source::of(address), account)).await {
+                return Ok(());
+            }
+        }
+        by_name
     }
 
     /// Records a successful login, which clears the account's earlier failures from that address.
@@ -177,6 +202,10 @@ impl Admission {
     /// Records a failed login. `account` is `None` if the client sent no valid account name.
     pub async fn failed_login(&self, address: IpAddr, account: Option<&BareJid>) {
         self.record_local_failure(address, account);
+        if let Some(current) = self.current.clone() {
+            let settings = **self.settings.load();
+            Box::pin(current.record_failure(settings, Source::of(address), account.cloned())).await;
+        }
         let _ = self
             .share(
                 address,
@@ -243,6 +272,10 @@ impl Settings {
                 auth.failed_logins_per_account_seconds,
             ),
         }
+    }
+
+    fn logins(&self) -> Logins {
+        Logins::new(self.failed_per_address, self.failed_per_account)
     }
 }
 

@@ -27,6 +27,12 @@ impl SharedLoginCounters {
         }
     }
 
+    /// Returns independent counters in the same cache.
+    pub fn second_set(&self) -> SharedLoginCounters {
+        let secret = hmac::sign(&self.key, b"failed logins by password");
+        SharedLoginCounters::new(self.cache.clone(), secret.as_ref())
+    }
+
     pub(super) async fn attempt(
         &self,
         settings: &Settings,
