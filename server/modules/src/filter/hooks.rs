@@ -1,4 +1,5 @@
-//! The checks that need only the stanza: messages, subscription requests and direct invitations.
+//! The checks that need only the stanza: messages, the texts of requests to rooms, subscription
+//! requests and direct invitations.
 //!
 //! A request is awaited in the *sent* hook, on the reader of the sender's session, or in the
 //! *incoming* hook, in the lane of a remote sender. That keeps a sender's stanzas in order
@@ -13,6 +14,7 @@ use meerkat_router::hooks::{MaybeReady, OnReceived, OnSent, RoutedStanza, Verdic
 use xmpp_core::{BareJid, Jid, Kind, Stanza, StanzaError, Type, ns};
 
 use super::content::MessageText;
+use super::room_texts::RoomTexts;
 use super::{CheckedAction, MessageFilter, Requester, RoomMembers};
 
 /// The enabled checks that apply to one stanza.
@@ -21,6 +23,7 @@ struct StanzaChecks {
     /// The room of a direct invitation.
     invites_to: Option<BareJid>,
     text: Option<(FilterCheck, MessageText)>,
+    room_texts: Option<(FilterCheck, Box<RoomTexts>)>,
 }
 
 impl Module for MessageFilter {
@@ -104,10 +107,16 @@ impl MessageFilter {
                 FilterFormat::Meerkat => text.body.is_some() || text.subject.is_some(),
                 FilterFormat::Mongooseim => text.body.is_some(),
             });
-        (is_subscription || invites_to.is_some() || text.is_some()).then_some(StanzaChecks {
+        let room_texts = (applies(text_check, Kind::Iq)
+            && settings.format == FilterFormat::Meerkat)
+            .then(|| Some((text_check, Box::new(RoomTexts::of(stanza, router)?))))
+            .flatten();
+        let has_text = text.is_some() || room_texts.is_some();
+        (is_subscription || invites_to.is_some() || has_text).then_some(StanzaChecks {
             is_subscription,
             invites_to,
             text,
+            room_texts,
         })
     }
 
@@ -130,6 +139,9 @@ impl MessageFilter {
                 members,
             });
             self.check_action(requester, action, router).await?;
+        }
+        if let Some((check, texts)) = &checks.room_texts {
+            Box::pin(self.check_room_texts(*check, requester, stanza, texts, router)).await?;
         }
         match &checks.text {
             Some((check, text)) => {

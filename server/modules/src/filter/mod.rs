@@ -13,6 +13,7 @@ mod join_cache;
 mod protocol;
 mod quota;
 mod requester;
+mod room_texts;
 
 use std::sync::Arc;
 
@@ -21,7 +22,7 @@ use meerkat_config::{Config, FilterCheck, FilterFallback};
 use meerkat_net::http_client::HttpError;
 use meerkat_router::{Router, retry_later_error};
 use meerkat_telemetry::filter::FilterAction;
-use xmpp_core::{BareJid, Stanza, StanzaError, Type};
+use xmpp_core::{BareJid, Element, Stanza, StanzaError, Type, ns};
 
 use action::rejection;
 pub(crate) use action::{CheckedAction, RoomJoin, RoomMembers};
@@ -30,6 +31,7 @@ use content::{MessageText, Replacement};
 use join_cache::JoinCache;
 use protocol::Decision;
 pub(crate) use requester::Requester;
+use room_texts::RoomTexts;
 
 const UNAVAILABLE: &str = "the server's message filter is unavailable; try again later";
 
@@ -117,6 +119,37 @@ impl MessageFilter {
             .with_to(to.jid());
         let action = CheckedAction::Subscription(&request);
         self.check_action(requester, action, router).await.is_ok()
+    }
+
+    /// Checks the texts of a request to a room as if they were the room's new subject.
+    async fn check_room_texts(
+        &self,
+        check: FilterCheck,
+        requester: &Requester,
+        request: &mut Stanza,
+        texts: &RoomTexts,
+        router: &Router,
+    ) -> Result<(), StanzaError> {
+        let original = texts.joined();
+        let mut message = Stanza {
+            from: request.from.clone(),
+            to: request.to.clone(),
+            id: request.id.clone(),
+            ..Stanza::message(Type::Groupchat)
+        }
+        .with_child(&Element::new("subject", ns::CLIENT).text(&original));
+        let text = MessageText::of(&message);
+        self.check_message(check, requester, &mut message, &text, router)
+            .await?;
+        let subject = message.payload.text_of("subject", ns::CLIENT);
+        let subject = subject.unwrap_or_default();
+        if subject != original {
+            request.payload = texts.replaced(&subject).ok_or_else(|| {
+                tracing::warn!("rejected a request to a room: the filter's replacement has another number of lines");
+                rejection(check, None)
+            })?;
+        }
+        Ok(())
     }
 
     async fn check_message(

@@ -3,7 +3,7 @@ import xml.etree.ElementTree as ET
 from contextlib import closing
 
 import pytest
-from meerkat_tests.filter_service import ALLOW, HANG_UP, FilterService, Held
+from meerkat_tests.filter_service import ALLOW, HANG_UP, REJECT, FilterService, Held
 from meerkat_tests.messages import (
     archive,
     change,
@@ -17,7 +17,10 @@ from meerkat_tests.messages import (
     send,
 )
 from meerkat_tests.server import Server, unique
+from meerkat_tests.xmpp import StanzaError, form
 from standardwebhooks import Webhook
+from support.graphql import as_user
+from support.rooms import LIGHT, MUC
 from support.webhook_receiver import Receiver, body_of
 
 XHTML = "<html xmlns='http://jabber.org/protocol/xhtml-im'><body xmlns='http://www.w3.org/1999/xhtml'>{}</body></html>"
@@ -125,6 +128,46 @@ def test_room_messages_private_messages_and_subjects_are_filtered(service, romeo
     subject = received(juliet, send(romeo, room, "<subject>impolite</subject>", "groupchat"))
     assert (subject.text("subject"), subject.body) == ("polite", None)
     assert service.requests[-1].json["subject"] == "impolite"
+
+
+def test_the_texts_of_rooms_are_filtered_like_subjects(server, service, romeo, juliet):
+    def light(kind, children):
+        return f"<query xmlns='{LIGHT}#{kind}'>{children}</query>"
+
+    def owner(children):
+        return f"<query xmlns='{MUC}#owner'>{children}</query>"
+
+    def seen():
+        request = service.requests[-1].json
+        assert (request["check"], request["type"], request["body"]) == ("message", "groupchat", "")
+        return request["subject"]
+
+    hall, coven = create_room(romeo, "romeo"), create_light_room(romeo, juliet.account)
+    described = form(f"{MUC}#roomconfig", {"muc#roomconfig_roomname": "vile", "muc#roomconfig_roomdesc": "base"})
+    for to, query, texts in [
+        (coven, light("configuration", "<subject>vile</subject>"), "vile"),
+        (coven.partition("@")[2], light("create", "<configuration><roomname>vile</roomname></configuration>"), "vile"),
+        (hall, owner(described), "vile\nbase"),
+        (hall, owner("<destroy><reason xmlns=''>vile</reason></destroy>"), "vile"),
+        (hall, "<vCard xmlns='vcard-temp'><DESC>vile</DESC></vCard>", "vile"),
+    ]:
+        service.responses[""] = [REJECT]
+        with pytest.raises(StanzaError, match="policy-violation"):
+            romeo.set(query, to)
+        assert seen() == texts
+    service.responses[""] = [REJECT]
+    assert as_user(romeo.account).mutate("muc_light.changeRoomConfiguration", "jid", room=coven, subject="foul").code
+    assert seen() == "foul"
+
+    both = light("configuration", "<roomname>vile</roomname><subject>very\nbase</subject>")
+    service.responses[""] = [{"action": "replace", "subject": subject} for subject in ("one line", "v***\nvery\nb***")]
+    with pytest.raises(StanzaError, match="policy-violation"):
+        romeo.set(both, coven)
+    romeo.set(both, coven)
+    stored = server.call("muc_light/getRoomConfig", room=coven)
+    assert (stored["name"], stored["subject"]) == ("v***", "very\nb***")
+    juliet.sync()
+    assert not [stanza for stanza in juliet.stanzas if "vile" in str(stanza) or "foul" in str(stanza)]
 
 
 @pytest.mark.long
