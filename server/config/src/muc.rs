@@ -50,6 +50,10 @@ settings! {
         /// The local accounts that may create rooms: "everybody" or "admins" (`general.admins`).
         /// This key does not apply to MUC Light.
         now creators: Creators = Creators::Everybody;
+        /// Let users create and destroy MUC and MUC Light rooms, add members, and change who may
+        /// enter. If off, only admin commands can, and a room remains after its last member has
+        /// left.
+        now users_manage_rooms: bool = true;
         /// Let `general.admins` act as owners of every MUC room from their clients. The audit log
         /// records what they do there.
         now admins_manage_rooms: bool = false;

@@ -93,6 +93,11 @@ impl Router {
         self.reach.policy.load().lists(account)
     }
 
+    /// Returns whether an account's levels exclude entities that a room or a service reaches.
+    pub fn is_more_limited(&self, account: &Jid, service: &Jid) -> bool {
+        self.is_reach_limited() && (self.reach.policy.load()).is_narrower(account, service, self)
+    }
+
     /// Returns whether two entities may exchange stanzas, without reading the store. `account` is
     /// that of either, and shows whether they are contacts. A service is never a contact, so it
     /// needs none.

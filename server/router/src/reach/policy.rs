@@ -87,6 +87,20 @@ impl ReachPolicy {
         all.any(|levels| *levels != Levels::default())
     }
 
+    /// See [`Router::is_more_limited`].
+    pub(super) fn is_narrower(&self, account: &Jid, service: &Jid, router: &Router) -> bool {
+        let [own, other] = [account, service].map(|jid| {
+            let party = Party::of(jid, router);
+            party.host.map_or_else(Levels::default, |host| {
+                let rules = self.by_domain.get(host).unwrap_or(&self.general);
+                self.levels_of(party, host, rules)
+            })
+        });
+        // For a service, `contacts` means `domain`.
+        let stays_in_domain = other.domain || other.contacts;
+        own.contacts || (!stays_in_domain && (own.domain || (own.server && !other.server)))
+    }
+
     /// See [`Router::reaches`].
     pub(super) fn allows(
         &self,

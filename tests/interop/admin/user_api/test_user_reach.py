@@ -1,6 +1,9 @@
 """The user API has the reach of the account's clients (docs/features/reach.md)."""
+import pytest
+from meerkat_tests.messages import join
 from meerkat_tests.server import DOMAIN, OTHER_DOMAIN, unique
 from meerkat_tests.waiting import eventually
+from meerkat_tests.xmpp import StanzaError
 from support.graphql import Enum, as_user
 from support.rooms import light_room, muc_room
 
@@ -44,6 +47,22 @@ def test_a_limited_account_reaches_no_other_domain(server, log_in):
     assert shared in conversations()
     phone.hears("public")
     assert not [stanza for stanza in phone.stanzas if "secret" in str(stanza)]
+    server.call("group/delete", **group)
+
+
+def test_the_rooms_of_a_limited_account_close_to_strangers(server, log_in):
+    alice, stranger = server.account("alice"), log_in(server.account("bob", OTHER_DOMAIN))
+    api, older, newer = as_user(alice), muc_room(server, alice), f"{unique('den')}@conference.{DOMAIN}"
+    join(stranger, older, "bob")
+    group = {"domain": DOMAIN, "name": unique("limited")}
+    server.call("group/create", **group, reach="domain")
+    server.call("group/addMember", **group, user=[alice.jid])
+    eventually(lambda: not server.call("muc/listRoomUsers", room=older), "the removal of the stranger")
+    assert api.mutate("muc.createInstantRoom", "private", room=newer, nick="alice").value == {"private": True}
+    assert api.mutate("muc.changeRoomConfiguration", "public", room=newer, config={"public": True}).code
+    for room in (older, newer):
+        with pytest.raises(StanzaError, match="registration-required"):
+            stranger.mam(room)
     server.call("group/delete", **group)
 
 

@@ -166,8 +166,10 @@ impl Room {
             .filter(is_newcomer)
             .map(|(jid, _)| jid.clone())
             .collect();
-        self.change_members(members.into_iter().collect(), actor.note(None))
+        let members = MemberChanges::from_iter(members);
+        self.check_may_grant(actor, &members, &self.record.config)
             .await?;
+        self.change_members(members, actor.note(None)).await?;
         roles
             .into_iter()
             .for_each(|(nick, role, note)| self.set_role(&nick, role, note));
@@ -321,6 +323,10 @@ impl Room {
         let may_exclude = record.min_affiliation() > self.record.min_affiliation()
             || changes.iter().any(|(jid, _)| jid.is_domain());
         self.commit(record, &changes, None).await?;
+        if self.router.is_reach_limited() && previous.iter().any(|it| *it >= Affiliation::Member) {
+            // A former member, or those whom only a former owner reaches, may be outsiders now.
+            self.reviews = self.rooms.reviews().wrapping_sub(1);
+        }
         let removed = changes.iter().zip(&previous).filter(|((_, member), was)| {
             member.affiliation < Affiliation::Member && member.affiliation < **was
         });

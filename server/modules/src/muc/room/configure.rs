@@ -64,6 +64,8 @@ impl Room {
         let was_logged = self.is_logged();
         let config = self.with_enforced_archive(self.record.config.clone().with_form(form)?);
         let members = self.member_changes_in(form)?;
+        self.check_may_reconfigure(actor, &config)?;
+        self.check_may_grant(actor, &members, &config).await?;
         self.check_members(&members)?;
         let config_version = self.record.config_version + u64::from(config != self.record.config);
         if self.is_archived() && config.history != self.record.config.history {
@@ -158,6 +160,7 @@ impl Room {
     }
 
     async fn destroy(&mut self, actor: &Actor, requested: &Element) -> Result<(), StanzaError> {
+        self.check_may_destroy(actor)?;
         let alternate = requested
             .attribute("jid")
             .filter(|jid| !jid.is_empty())

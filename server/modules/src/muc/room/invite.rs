@@ -74,6 +74,8 @@ impl Room {
             }
             checked.push((to, passed));
         }
+        self.check_may_grant(actor, &newcomers, &self.record.config)
+            .await?;
         self.check_affiliation_limit(&newcomers)?;
         for (to, passed) in checked {
             match passed.name() {

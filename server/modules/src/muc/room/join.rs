@@ -144,8 +144,10 @@ impl Room {
         } else {
             0
         };
+        let mut config = RoomConfig::new(settings);
+        config.public &= !self.is_limited(owner);
         let record = RoomRecord {
-            config: RoomConfig::new(settings),
+            config,
             locked_until,
             ..RoomRecord::default()
         };

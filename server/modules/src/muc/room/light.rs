@@ -68,6 +68,7 @@ impl Room {
                 );
             }
             (DESTROY, Type::Set) => {
+                self.check_may_destroy(actor)?;
                 self.destroy_light(Some(Element::new("x", DESTROY)), request)
                     .await?
             }
@@ -317,6 +318,7 @@ impl Room {
                 return Err(StanzaError::not_allowed()
                     .with_text("only the owner may make this membership change"));
             }
+            self.check_may_add(actor, &jid).await?;
             if is_new && self.is_banned(&jid) {
                 let why = format!("{jid} is banned from the room");
                 return Err(StanzaError::not_allowed().with_text(why));
@@ -362,7 +364,9 @@ impl Room {
                 match successor {
                     Some(successor) => _ = changes.insert(successor, Affiliation::Owner),
                     None if changes[&owner] == Affiliation::None => {
-                        return self.destroy_light(None, request).await;
+                        if !self.outlives_members() {
+                            return self.destroy_light(None, request).await;
+                        }
                     }
                     None => {
                         return Err(
@@ -371,8 +375,9 @@ impl Room {
                     }
                 }
             }
-            // An imported room may lack an owner.
-            None if changes.values().all(|new| *new == Affiliation::None)
+            // A room that was imported, or has outlived its members, may lack an owner.
+            None if !self.outlives_members()
+                && changes.values().all(|new| *new == Affiliation::None)
                 && self.members.keys().all(|jid| changes.contains_key(jid)) =>
             {
                 return self.destroy_light(None, request).await;

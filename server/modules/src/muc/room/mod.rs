@@ -19,6 +19,7 @@ mod invite;
 mod join;
 mod light;
 mod light_fields;
+mod limited;
 mod manage;
 mod markers;
 mod mentions;
@@ -29,6 +30,7 @@ mod private;
 mod register;
 mod removal;
 mod replicas;
+mod reserved;
 mod restrictions;
 mod retract;
 mod review;
@@ -221,6 +223,9 @@ impl Room {
 
     async fn stanza(&mut self, actor: &Actor, stanza: &Stanza, request: &Request) -> Outcome {
         let to = stanza.to.as_ref().ok_or_else(StanzaError::bad_request)?;
+        if self.router.is_reach_limited() {
+            Box::pin(self.check_outsider(actor, stanza)).await?;
+        }
         match (stanza.kind, stanza.type_) {
             (_, Type::Error) => {
                 self.undo_bounced_invitation(actor, stanza).await;

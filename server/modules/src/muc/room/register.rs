@@ -107,10 +107,12 @@ impl Room {
                 false,
             ));
         let message = self.own_message(Type::None).with_child(&application);
-        // The request carries the applicant's text, so no admin who blocks it gets the request.
-        let blocking = self
+        // The request carries the applicant's text, so no admin who blocks it, or does not reach
+        // it, gets the request.
+        let mut blocking = self
             .occupants_blocking(|it| it.affiliation >= Affiliation::Admin, &actor.jid)
             .await?;
+        blocking.extend(self.admins_excluding(&actor.jid).await?);
         self.applicants.truncate(APPLICANTS);
         self.applicants.push_front((nick, account));
         if !self.send_to_matching(
@@ -160,6 +162,15 @@ impl Room {
                 .with_text("no registration request is pending for that nick")
         })?;
         let affiliation = self.affiliation_of(&account).max(Affiliation::Member);
+        if self.own_affiliation(&account) < Affiliation::Member {
+            // The form can name any JID, whether or not it has applied.
+            for party in [&actor.jid, &self.jid.jid()] {
+                self.router.check_reach(party, &account.jid()).await?;
+            }
+            let granted = vec![(account.clone(), self.member_as(&account, affiliation))];
+            self.check_may_grant(actor, &granted, &self.record.config)
+                .await?;
+        }
         self.reserve(actor, account, affiliation, nick.clone(), None)
             .await?;
         self.applicants.retain(|(wanted, _)| *wanted != nick);

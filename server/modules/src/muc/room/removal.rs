@@ -49,6 +49,7 @@ impl Room {
         };
         if needs_owner
             && self.record.config.members_only
+            && !self.outlives_members()
             && !self.members.iter().any(is_other_member)
         {
             return self.purge(request).await;
@@ -109,7 +110,8 @@ impl Room {
         Ok(account.map_err(store_unavailable)?.is_some())
     }
 
-    /// Returns the longest-standing admin, or else member, who can log in.
+    /// Returns the longest-standing admin, or else member, who can log in. Limited accounts come
+    /// last, because the room would close to all who are beyond their reach.
     async fn find_successor(&self) -> Result<Option<BareJid>, StoreError> {
         let is_eligible = |(jid, member): &(&BareJid, &Member)| match member.affiliation {
             _ if jid.is_domain() => false,
@@ -123,8 +125,10 @@ impl Room {
             _ => false,
         };
         let mut candidates: Vec<_> = self.members.iter().filter(is_eligible).collect();
-        candidates
-            .sort_by_key(|(_, member)| (Reverse(member.affiliation), member.since, member.changed));
+        candidates.sort_by_cached_key(|(jid, member)| {
+            let rank = (Reverse(member.affiliation), member.since, member.changed);
+            (self.is_limited(jid), rank)
+        });
         for (jid, _) in candidates.into_iter().take(MAX_SUCCESSOR_LOOKUPS) {
             if !self.is_local_name(jid) {
                 return Ok(Some(jid.clone()));

@@ -125,7 +125,8 @@ impl Room {
     pub(super) fn check_may_create(&self, creator: &BareJid) -> Result<(), StanzaError> {
         let config = self.config();
         let muc = &config.modules.muc;
-        let is_permitted = self.is_light || config.may_create_room(creator, self.jid.domain());
+        let is_permitted = muc.users_manage_rooms
+            && (self.is_light || config.may_create_room(creator, self.jid.domain()));
         if !is_permitted || muc.rooms_per_day == 0 || !self.router.is_ours(creator.domain()) {
             return Err(StanzaError::not_allowed()
                 .with_text("the room does not exist, and you may not create rooms here"));

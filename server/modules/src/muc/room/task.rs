@@ -117,6 +117,7 @@ impl Room {
             while self.tenure == Tenure::Held {
                 if self.reviews != self.rooms.reviews() {
                     self.review_occupants();
+                    Box::pin(self.remove_outsiders()).await;
                 }
                 if self
                     .next_ban_end
@@ -294,6 +295,7 @@ impl Room {
             None => {
                 self.fence.is_some()
                     && self.occupants.is_empty()
+                    && !self.record.frozen
                     && (!self.record.config.persistent || self.record.locked_until > 0)
             }
         }

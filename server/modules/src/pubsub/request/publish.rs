@@ -6,13 +6,15 @@ use std::sync::Arc;
 use meerkat_base::random::random_id;
 use meerkat_base::time::Millis;
 use meerkat_router::hooks::IqResult;
+use meerkat_router::reach::Reachability;
 use meerkat_router::{retry_later_error, too_large_error};
 use meerkat_storage::StoreError;
 use meerkat_storage::pubsub::{ItemFilter, NodeChange, PubsubItem};
 use meerkat_telemetry::limit::LimitKind;
-use xmpp_core::{Condition, Element, StanzaError, forms, ns};
+use xmpp_core::{Condition, Element, Jid, StanzaError, forms, ns};
 
 use super::{NAME_BYTES, Request, name_in, node_not_found, store_error};
+use crate::pubsub::access::Affiliation;
 use crate::pubsub::config::{Field, NodeConfig};
 use crate::pubsub::node::Node;
 use crate::pubsub::{RATE_WINDOW, error, unsupported};
@@ -43,7 +45,7 @@ impl Request {
             None => self.find_or_new(name, refusal).await?,
         };
         let rights = self.rights(&node).await?;
-        if !rights.may_publish() {
+        if !rights.may_publish() || self.is_beyond_an_owner(&node).await.map_err(store_error)? {
             return Err(StanzaError::forbidden().with_text("you may not publish to this node"));
         }
         if options.is_some_and(|options| !node.config.is_restated_by(options)) {
@@ -85,6 +87,28 @@ impl Request {
             );
         }
         Ok(Some(answer))
+    }
+
+    /// Returns whether the level of an owner or of the creator excludes the sender. A limited
+    /// account could otherwise open a node of the service to strangers (docs/features/reach.md).
+    async fn is_beyond_an_owner(&self, node: &Node) -> Result<bool, StoreError> {
+        if self.owner.is_some() || !self.router.is_reach_limited() {
+            return Ok(false);
+        }
+        let owners = node.affiliations.iter();
+        let owners = owners.filter(|(_, affiliation)| **affiliation == Affiliation::Owner);
+        let creator = node.config.creator.as_deref();
+        let mut accounts = Vec::from_iter(owners.map(|(owner, _)| owner.jid()));
+        accounts.extend(creator.and_then(|creator| Jid::parse(creator).ok()));
+        let service = self.service.jid();
+        accounts.retain(|account| self.router.is_more_limited(account, &service));
+        for account in &accounts {
+            let reachability = self.router.reachability(account, &self.from).await?;
+            if matches!(reachability, Reachability::SenderLimited(_)) {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 
     pub(in crate::pubsub) fn count_publish(&self) -> Result<(), StanzaError> {

@@ -1,0 +1,154 @@
+//! Keeps a limited account from opening a room to users beyond its reach (docs/features/reach.md).
+//!
+//! A room admits a user who is not a member only if one of its owners reaches that user. The rule is
+//! applied to each request and never stored. It thus covers rooms that are older than the limit and
+//! inherited ones, and clients create their private groups as usual.
+
+use meerkat_router::reach::Reachability;
+use meerkat_storage::StoreError;
+use xmpp_core::{BareJid, Jid, Kind, Stanza, StanzaError, Type, ns};
+
+use super::stored::MemberChanges;
+use super::{Actor, Room};
+use crate::muc::affiliation::Affiliation;
+use crate::muc::config::RoomConfig;
+use crate::muc::occupant::{Occupant, PresenceDetails};
+use crate::muc::record::Member;
+use crate::muc::store_unavailable;
+
+/// Maximum number of owners whose reach is looked up for one user.
+const MAX_OWNERS: usize = 64;
+
+impl Room {
+    /// Returns whether the room reaches users whom this account does not.
+    pub(super) fn is_limited(&self, account: &BareJid) -> bool {
+        self.router.is_more_limited(&account.jid(), &self.jid.jid())
+    }
+
+    /// Returns whether the room has owners, and the level of each excludes the user.
+    pub(super) async fn is_beyond_owners(&self, user: &BareJid) -> Result<bool, StoreError> {
+        if !self.router.is_reach_limited() {
+            return Ok(false);
+        }
+        let owners = self.with_affiliation(Affiliation::Owner).take(MAX_OWNERS);
+        let owners = Vec::from_iter(owners.map(|(owner, _)| owner.jid()));
+        for owner in &owners {
+            let reachability = self.router.reachability(owner, &user.jid()).await?;
+            if !matches!(reachability, Reachability::SenderLimited(_)) {
+                return Ok(false);
+            }
+        }
+        Ok(!owners.is_empty())
+    }
+
+    /// Returns the admins and owners whose level excludes the user.
+    pub(super) async fn admins_excluding(&self, user: &Jid) -> Result<Vec<BareJid>, StanzaError> {
+        let is_limited_admin = |(jid, member): &(&BareJid, &Member)| {
+            member.affiliation >= Affiliation::Admin && self.is_limited(jid)
+        };
+        let mut excluding = Vec::new();
+        for (admin, _) in Vec::from_iter(self.members.iter().filter(is_limited_admin)) {
+            let reachability = self.router.reachability(&admin.jid(), user).await;
+            if let Reachability::SenderLimited(_) = reachability.map_err(store_unavailable)? {
+                excluding.push(admin.clone());
+            }
+        }
+        Ok(excluding)
+    }
+
+    /// Refuses the requests of an outsider, with an error that reveals nothing about the owners.
+    pub(super) async fn check_outsider(
+        &self,
+        actor: &Actor,
+        stanza: &Stanza,
+    ) -> Result<(), StanzaError> {
+        let is_request = match (stanza.kind, stanza.type_) {
+            (_, Type::Error | Type::Result | Type::Unavailable) => false,
+            (Kind::Presence, _) => stanza.payload.has("x", ns::MUC),
+            _ => true,
+        };
+        if !is_request || actor.is_operator || actor.occupant.is_some() {
+            return Ok(());
+        }
+        let is_outsider = self.is_outsider(&actor.jid.bare()).await;
+        if is_outsider.map_err(store_unavailable)? && self.record.locked_until == 0 {
+            let error = StanzaError::registration_required();
+            return Err(error.with_text("the room is for members only"));
+        }
+        Ok(())
+    }
+
+    /// Removes the occupants that have become outsiders, or may have if the store is unavailable.
+    pub(super) async fn remove_outsiders(&mut self) {
+        if !self.router.is_reach_limited() {
+            return;
+        }
+        for occupant in self.occupants.values().cloned().collect::<Vec<_>>() {
+            if self.is_outsider(&occupant.account()).await.unwrap_or(true) {
+                let note = PresenceDetails {
+                    reason: Some("the room is for members only".to_owned()),
+                    ..PresenceDetails::with_code(307)
+                };
+                self.remove_sessions(Occupant::clone(&occupant), note);
+            }
+        }
+    }
+
+    /// Checks a limited owner's new configuration. Another owner's reach would apply to an open room.
+    pub(super) fn check_stays_closed(
+        &self,
+        actor: &Actor,
+        new: &RoomConfig,
+    ) -> Result<(), StanzaError> {
+        let old = &self.record.config;
+        let refusal = if actor.is_operator || !self.is_limited(&actor.jid.bare()) {
+            return Ok(());
+        } else if new.public && !old.public {
+            "list a room publicly"
+        } else if old.members_only && !new.members_only {
+            "open a members-only room"
+        } else if !new.members_only && new.password.is_empty() && !old.password.is_empty() {
+            "remove the password of an open room"
+        } else {
+            return Ok(());
+        };
+        Err(limited_error(refusal))
+    }
+
+    /// Checks the affiliations that a limited account grants in a room with this configuration.
+    pub(super) fn check_limited_grants(
+        &self,
+        actor: &Actor,
+        changes: &MemberChanges,
+        config: &RoomConfig,
+    ) -> Result<(), StanzaError> {
+        if actor.is_operator || !self.is_limited(&actor.jid.bare()) {
+            return Ok(());
+        }
+        for (jid, member) in changes {
+            if member.affiliation <= self.own_affiliation(jid).max(Affiliation::None) {
+                continue;
+            }
+            if jid.is_domain() {
+                return Err(limited_error("admit a whole domain"));
+            }
+            if member.affiliation == Affiliation::Owner && !config.members_only {
+                return Err(limited_error(
+                    "add an owner to an open room; make the room members-only first",
+                ));
+            }
+        }
+        Ok(())
+    }
+
+    /// The membership of a whole domain does not count, because no user's reach was checked for it.
+    async fn is_outsider(&self, user: &BareJid) -> Result<bool, StoreError> {
+        Ok(self.own_affiliation(user) < Affiliation::Member
+            && !self.is_server_admin(user)
+            && self.is_beyond_owners(user).await?)
+    }
+}
+
+fn limited_error(action: &str) -> StanzaError {
+    StanzaError::not_allowed().with_text(format!("a limited account may not {action}"))
+}
