@@ -51,7 +51,7 @@ def current_user() -> str:
     """Returns the caller's JID. The page sends the same JWT to this backend and to Meerkat."""
     token = request.authorization.get("password", "") if request.authorization else ""
     try:
-        return f"{jwt.decode(token, SECRET, algorithms=['HS256'])['sub']}@{DOMAIN}"
+        return str(jwt.decode(token, SECRET, algorithms=["HS256"])["sub"])
     except jwt.InvalidTokenError:
         abort(401)
 
@@ -76,8 +76,9 @@ def log_in() -> dict[str, Any]:
     name = request.get_json()["name"]
     if name not in PASSWORDS or PASSWORDS[name] != request.get_json()["password"]:
         abort(401)
-    token = jwt.encode({"sub": name, "exp": int(time.time()) + 3600}, SECRET)
-    jid = f"{name}@{DOMAIN}"
+    # The full JID ties the token to one tenant. With `iat`, `account recover` can end it.
+    jid, now = f"{name}@{DOMAIN}", int(time.time())
+    token = jwt.encode({"sub": jid, "iat": now, "exp": now + 3600}, SECRET)
     return {"jid": jid, "token": token, "group": GROUP, "isModerator": jid == MODERATOR}
 
 

@@ -5,14 +5,18 @@ import shutil
 import signal
 import subprocess
 from contextlib import suppress
+from dataclasses import dataclass
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
+from meerkat_tests import http
 from meerkat_tests.daemon import is_listening, spawn
 from meerkat_tests.programs import MEERKATCTL
 from meerkat_tests.waiting import TIMEOUT, eventually
 from ports import free_port
 from support.browser import Browser
+from support.graphql import GraphQL
 
 CHECKOUT = Path(__file__).parents[4]
 EXAMPLE = "docs/integrate/tutorial"
@@ -29,14 +33,38 @@ REMOVE_LAST_MESSAGE_AS_BOB = """(async () => {
     const id = data.message.list.messages.at(-1).stanzaId;
     return [(await post("/delete", { id })).status, (await post("/remove", { id })).status];
 })()"""
+# Returns "online", or the condition of the SASL failure.
+LOG_IN_OVER_XMPP = """XMPP.client({{ service: "ws://127.0.0.1:{}/ws-xmpp", domain: "{}", username: "ann", password: "{}" }})
+    .on("error", () => {{}}).start().then(() => "online", (error) => error.condition)"""
 
 
 def test_backend_is_short():
     assert len((CHECKOUT / EXAMPLE / "backend.py").read_text().splitlines()) < 150
 
 
-@pytest.fixture
-def page_url(tmp_path):
+@dataclass
+class Tutorial:
+    folder: Path
+    ports: dict
+
+    @property
+    def page_url(self):
+        return f"http://127.0.0.1:{self.ports['8000']}/index.html"
+
+    def ctl(self, command):
+        words = [MEERKATCTL, "--socket", self.folder / "data/ctl.sock", *command.split()]
+        return subprocess.run(words, timeout=TIMEOUT, check=True, capture_output=True, text=True).stdout
+
+    def token(self, name):
+        return http.request(self.ports["8000"], "POST", "/login", {"name": name, "password": f"{name}-demo"}).json["token"]
+
+    def user_api(self, jid, token):
+        return GraphQL(SimpleNamespace(ports={"api": self.ports["5561"]}), http.basic(jid, token))
+
+
+@pytest.fixture(scope="module")
+def tutorial(tmp_path_factory):
+    tmp_path = tmp_path_factory.mktemp("tutorial")
     ports = {default: free_port() for default in ("5280", "5551", "5561", "8000")}
 
     def with_ports(text):
@@ -55,7 +83,7 @@ def page_url(tmp_path):
     try:
         eventually(lambda: shell.poll() is not None or is_listening("127.0.0.1", ports["8000"]), log.read_text, 600, 0.5)
         assert shell.poll() is None, log.read_text()
-        yield f"http://127.0.0.1:{ports['8000']}/index.html"
+        yield Tutorial(tmp_path / "team-chat", ports)
     finally:
         with suppress(ProcessLookupError):
             os.killpg(shell.pid, signal.SIGKILL)
@@ -64,9 +92,9 @@ def page_url(tmp_path):
 
 
 @pytest.mark.long
-def test_two_users_chat_and_one_moderates(page_url, browser):
+def test_two_users_chat_and_one_moderates(tutorial, browser):
     def log_in(tab, name):
-        tab.open(page_url)
+        tab.open(tutorial.page_url)
         tab.fill({"Name": name, "Password": f"{name}-demo"})
         tab.click("Log in")
         tab.sees("Welcome to the team")
@@ -117,3 +145,46 @@ def test_two_users_chat_and_one_moderates(page_url, browser):
         print(bob.text())
         log_in(bob, "bob")
         assert "Buy" not in bob.text()
+
+
+@pytest.mark.long
+def test_the_configuration_gets_no_warning(tutorial):
+    assert "Warning" not in tutorial.ctl("server reload")
+
+
+def test_not_even_the_owner_manages_groups(tutorial):
+    ann = tutorial.user_api("ann@localhost", tutorial.token("ann"))
+    tutorial.ctl("account provisionUser --user eve@localhost")
+    refusals = [
+        ann.mutate("muc_light.createRoom", "jid", mucDomain="muclight.localhost", id="order-43", name="Mine", subject=""),
+        ann.mutate("muc.createInstantRoom", "jid", room="order-43@conference.localhost", nick="Ann"),
+        ann.mutate("muc_light.inviteUser", room=GROUP, recipient="eve@localhost"),
+        ann.mutate("muc_light.deleteRoom", room=GROUP),
+    ]
+    for refusal, reason in zip(refusals, ["create rooms", "create rooms", "add members", "destroy rooms"], strict=True):
+        assert refusal.code and reason in refusal.errors[0]["message"], refusal.json
+
+
+@pytest.mark.long
+def test_a_token_logs_in_to_one_tenant(tutorial, browser):
+    with (tutorial.folder / "meerkat.toml").open("a") as file:
+        file.write('modules.reach.level = "domain"\n')
+    for command in ("server reload", "domain add shop.example", "account provisionUser --user ann@shop.example"):
+        tutorial.ctl(command)
+    token = tutorial.token("ann")
+    browser.open(tutorial.page_url)
+    for domain, status, outcome in (("localhost", 200, "online"), ("shop.example", 401, "not-authorized")):
+        assert tutorial.user_api(f"ann@{domain}", token).post("{ inbox { listConversations { with } } }").status == status
+        assert browser.evaluate(LOG_IN_OVER_XMPP.format(tutorial.ports["5280"], domain, token)) == outcome
+    browser.problems()
+
+
+@pytest.mark.long
+def test_a_recovery_ends_the_lockout_of_an_account_without_a_password(tutorial):
+    def status(token):
+        return tutorial.user_api("bob@localhost", token).post("{ inbox { listConversations { with } } }").status
+
+    assert {status(f"guess{number}") for number in range(20)} == {401}
+    assert status(tutorial.token("bob")) == 429
+    tutorial.ctl("account recover --user bob@localhost --external")
+    eventually(lambda: status(tutorial.token("bob")) == 200, "a token from after the recovery", TIMEOUT, 0.3)
