@@ -391,7 +391,7 @@ impl<'a> Assembly<'a> {
         let c2s = C2s::new(
             router.clone(),
             tls.clone(),
-            Arc::new(admission),
+            Arc::new(admission.for_accounts(modules.access.clone())),
             AccountServices {
                 directory: modules.directory.clone(),
                 access: modules.access.clone(),
