@@ -72,7 +72,7 @@
  *   "session/listUserSessions": Session,
  *   "turn/status": {node: string, host: string, port: number, addresses: string[], allocations: number, capacity: number,
  *     error: string | null},
- *   "spam/list": {jid: string, allowed: boolean, added: string},
+ *   "spam/list": {jid: string, allowed: boolean, hard: boolean, added: string},
  *   "spam/status": {name: string, entries: number, read: string | null, error: string | null},
  *   "token/list": Token,
  *   "upload/list": Upload,

@@ -23,7 +23,7 @@ const FIRST_SHOWN = 3;
 export function reportsPage() {
   const load = () => Promise.all([inAllDomains((domain) => list("report/list", { domain, limit: MAX_REPORTS })), domainNames()]);
   return [
-    pageHeader("Spam reports", { description: "Addresses that your users have blocked and reported, the most reported first." }),
+    pageHeader("Spam reports", { description: "Addresses that users or the server have reported, the most reported first." }),
     loader(load, ([reports, domains]) => [
       reports.length >= MAX_REPORTS && notice("warning", `Only the newest ${number(reports.length)} reports are shown.`),
       card({}, reports.length === 0

@@ -9,10 +9,13 @@ import { emptyState, loader } from "../ui/loader.js";
 import { badge, button, card, pageHeader, time, twoLines } from "../ui/parts.js";
 import { table } from "../ui/table.js";
 
+/** @type {import("../ui/fields.js").Choice[]} */
+const BLOCKS = [["block", "Block as a stranger"], ["hard", "Block for everyone"]];
+
 /** @type {import("./index.js").Render} */
 export function spamPage() {
   const actions = h("div", { class: "actions" }, button("New entry", () => addEntry(), { kind: "primary", icon: "add" }));
-  const description = "Senders on other servers who cannot reach your users and rooms as strangers.";
+  const description = "Senders on other servers who cannot reach your users, rooms and services.";
   return [
     pageHeader("Block lists", { description, actions }),
     loader(() => Promise.all([list("spam/list"), list("spam/status")]), ([entries, lists]) => [
@@ -20,7 +23,7 @@ export function spamPage() {
         ? emptyState("spam", "No entries", "Block an address or a domain here, or from a spam report.")
         : table(entries, [
           { name: "Address or domain", cell: ({ jid }) => jid },
-          { name: "Effect", cell: ({ allowed }) => (allowed ? badge("Allowed", "ok") : badge("Blocked", "failed")) },
+          { name: "Effect", cell: effectBadge },
           { name: "Added", cell: ({ added }) => time(added) },
           { name: "Actions", kind: "actions",
             cell: ({ jid }) => button("Remove", () => remove(jid), { kind: "quiet", about: jid }) },
@@ -34,20 +37,31 @@ export function spamPage() {
   ];
 }
 
+/** @param {{allowed: boolean, hard: boolean}} entry */
+function effectBadge({ allowed, hard }) {
+  if (allowed) return badge("Allowed", "ok");
+  return hard ? badge("Blocked for everyone", "failed") : badge("Blocked as a stranger", "warning");
+}
+
 /** @param {string} [jid] */
 export function addEntry(jid) {
   ask({
     title: jid ? "Block sender" : "New entry",
-    description: "A blocked sender reaches only users who know it, and rooms of which it is a member.",
+    description: "A sender who is blocked as a stranger still reaches its contacts, users who have written to it, " +
+      "and rooms of which it is a member.",
     fields: [
       textField("jid", "Address or domain", {
         value: jid,
         hint: jid?.includes("/") ? "Remove the part from / on. For an occupant, that blocks the whole room." : "",
       }),
-      !jid && selectField("effect", "Effect", [["block", "Block"], ["allow", "Allow, whatever the lists say"]]),
+      selectField("effect", "Effect", jid ? BLOCKS : [...BLOCKS, ["allow", "Allow, whatever the lists say"]]),
     ],
     submit: jid ? "Block sender" : "Add entry",
-    run: (value) => call(value("effect") === "allow" ? "spam/allow" : "spam/block", { jid: value("jid").trim() }),
+    run(value) {
+      const sender = { jid: value("jid").trim() };
+      if (value("effect") === "allow") return call("spam/allow", sender);
+      return call("spam/block", { ...sender, hard: value("effect") === "hard" });
+    },
   });
 }
 

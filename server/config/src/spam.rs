@@ -1,11 +1,11 @@
-//! `[modules.spam]`: the defense against spam from other servers.
+//! `[modules.spam]`: the defense against spam from other servers and from new accounts.
 
 use std::path::PathBuf;
 
 use crate::{Domain, Limit, Tables, words};
 
 settings! {
-    /// The defense against spam from other servers.
+    /// The defense against spam from other servers and from new accounts.
     pub struct Spam {
         /// Messages and invitations from users of other servers whom the recipient does not know:
         /// "allow" or "refuse". Subscription requests pass in any case, but lose their text.
@@ -13,6 +13,12 @@ settings! {
         /// The maximum number of local accounts that one user of another server may approach as a
         /// stranger per hour, counted on each node, or "none".
         now first_contacts_per_hour: Limit = Limit::None, in 1..=10_000;
+        /// The maximum number of strangers, on any server, that a self-registered account may
+        /// approach per day while it is new, or "none". The administrators get a report about an
+        /// account that exceeds it.
+        now new_account_contacts_per_day: Limit = Limit::None, in 1..=1_000;
+        /// The number of days for which a self-registered account is new.
+        now new_account_days: u32 = 7, in 1..=365;
         /// The block lists, each from a PubSub node or a file.
         now list: Tables<SpamList> = Tables::default();
     }

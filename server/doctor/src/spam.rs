@@ -3,6 +3,7 @@
 use meerkat_base::finding::Finding;
 use meerkat_node::Node;
 use meerkat_services::spam::LoadedList;
+use meerkat_services::spam::entries::ListError;
 
 const MINUTE: u64 = 60_000;
 /// Two missed fetches.
@@ -12,8 +13,11 @@ pub(super) async fn diagnose(node: &Node) -> Vec<Finding> {
     // The `store` check reports a failed read. The node's copy then still applies.
     let _ = node.spam.lists.mirror.load().await;
     let lists = &node.spam.lists.snapshot().lists;
+    // The check of unsafe combinations reports an empty file.
+    let empty = Some(ListError::Empty.to_string());
     lists
         .iter()
+        .filter(|it| it.head.error != empty)
         .map(|it| finding(it, node.router.now()))
         .collect()
 }
@@ -35,6 +39,9 @@ fn finding(list: &LoadedList, now: u64) -> Finding {
     let seen = format!("entries: {}; read {minutes} min ago", list.entries.len());
     match &list.head.error {
         Some(error) => Finding::warning(check, format!("{seen}; {error}"), advice),
+        None if list.entries.is_empty() => {
+            Finding::warning(check, format!("{seen}; it blocks no one"), advice)
+        }
         None if !list.is_file && minutes > STALE_MINUTES => Finding::warning(check, seen, advice),
         None => Finding::ok(check, seen),
     }

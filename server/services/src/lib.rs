@@ -20,6 +20,7 @@ pub mod invites;
 pub mod last_logout;
 pub mod offline_retention;
 pub mod qr_code;
+pub mod reports;
 mod sealed;
 pub mod size_limited_lru;
 pub mod spam;

@@ -163,6 +163,9 @@ capabilities! {
     InvitedGroups("groups of invited accounts", schema = 23),
     /// Earlier releases would not find the group of an invitation, and omit its reach level.
     GroupRenames("group renames", schema = 23),
+
+    /// Earlier releases would let the sender reach the users who know it.
+    HardBlocks("hard blocks", schema = 23),
 }
 
 /// The reason why a [`Capability`] cannot be used.

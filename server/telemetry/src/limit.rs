@@ -69,6 +69,7 @@ words! {
         RegistrationsPerAddress = "registrations_per_address",
         Contacts = "contacts",
         FirstContactsPerHour = "first_contacts_per_hour",
+        NewAccountContactsPerDay = "new_account_contacts_per_day",
         PendingQueries = "pending_queries",
         QueriesPerMinute = "queries_per_minute",
         SearchesPerMinute = "searches_per_minute",

@@ -21,15 +21,15 @@ use crate::{Admin, Code, Dispatcher, ItemSender, Refusal};
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase")]
 pub enum SpamCommand {
-    /// Block a user or a domain of another server, for all accounts and rooms
-    Block(SpamSender),
+    /// Block a user or a domain of another server, except for the users and rooms that know it
+    Block(SpamBlock),
     /// Remove a block or an exception
     Unblock(SpamSender),
     /// Exempt a user or a domain from all block lists and from the rules for strangers
     Allow(SpamSender),
     /// List the blocks and exceptions that these commands have added
     List {},
-    /// Show whether a sender is blocked, and by which list
+    /// Show whether a sender is blocked, how, and by which list
     Check(SpamSender),
     /// Show the size and the age of each configured block list
     Status {},
@@ -53,10 +53,34 @@ pub struct SpamSender {
     jid: String,
 }
 
+/// The arguments of `spam block`.
+#[derive(Serialize, Deserialize, clap::Args)]
+#[serde(deny_unknown_fields)]
+pub struct SpamBlock {
+    /// A bare JID or a domain
+    #[arg(value_name = "JID")]
+    jid: String,
+    /// Also block it for its contacts, for users who have written to it, and in its rooms
+    #[arg(long)]
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    hard: bool,
+}
+
+/// A change to the operator's list.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Edit {
+    Block { hard: bool },
+    Allow,
+    Remove,
+}
+
 /// The result of a change to the operator's list.
 #[derive(Serialize, Deserialize)]
 #[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 struct SpamChange {
+    /// Whether the block also holds for the users and rooms that know the sender.
+    #[serde(default)]
+    hard: bool,
     message: String,
 }
 
@@ -69,6 +93,9 @@ struct SpamEntry {
     jid: String,
     /// True for an exception, false for a block.
     allowed: bool,
+    /// Whether the block also holds for the users and rooms that know the sender.
+    #[serde(default)]
+    hard: bool,
     added: String,
 }
 
@@ -77,6 +104,9 @@ struct SpamEntry {
 #[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 struct SpamStanding {
     blocked: bool,
+    /// Whether the block also holds for the users and rooms that know the sender.
+    #[serde(default)]
+    hard: bool,
     /// The list that blocks the sender: `operator`, a file, or `SERVICE/NODE`.
     list: Option<String>,
     message: String,
@@ -98,7 +128,11 @@ struct SpamListStatus {
 
 impl fmt::Display for SpamEntry {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let action = if self.allowed { "allowed" } else { "blocked" };
+        let action = match (self.allowed, self.hard) {
+            (true, _) => "allowed",
+            (false, true) => "blocked for everyone",
+            (false, false) => "blocked as a stranger",
+        };
         write!(f, "{}  {action}, added {}", self.jid, self.added)
     }
 }
@@ -108,9 +142,11 @@ display_fields!(SpamListStatus: name, entries, read.as_deref().unwrap_or("never"
 impl SpamCommand {
     pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
         match self {
-            Self::Block(sender) => to.single(|admin| change(admin, sender, Some(false))),
-            Self::Unblock(sender) => to.single(|admin| change(admin, sender, None)),
-            Self::Allow(sender) => to.single(|admin| change(admin, sender, Some(true))),
+            Self::Block(SpamBlock { jid, hard }) => {
+                to.single(move |admin| change(admin, jid, Edit::Block { hard }))
+            }
+            Self::Unblock(sender) => to.single(|admin| change(admin, sender.jid, Edit::Remove)),
+            Self::Allow(sender) => to.single(|admin| change(admin, sender.jid, Edit::Allow)),
             Self::List {} => to.list(list),
             Self::Check(sender) => to.single(|admin| check(admin, sender)),
             Self::Status {} => to.list(status),
@@ -118,16 +154,11 @@ impl SpamCommand {
     }
 }
 
-/// Adds an exception or a block, or with `None` removes either.
-async fn change(
-    admin: &Admin,
-    sender: SpamSender,
-    allow: Option<bool>,
-) -> Result<SpamChange, Refusal> {
+async fn change(admin: &Admin, jid: String, edit: Edit) -> Result<SpamChange, Refusal> {
     let (spam, router) = (&admin.node.spam, &admin.node.router);
-    let address = args::address(&sender.jid)?;
+    let address = args::address(&jid)?;
     let jid = address.bare();
-    if allow.is_some() {
+    if edit != Edit::Remove {
         check_entry(&address)?;
         if router.is_ours(jid.domain()) {
             let why =
@@ -141,20 +172,35 @@ async fn change(
             return Err(Refusal::new(Code::Limit, why));
         }
     }
-    let time = router.now();
-    let entry = allow.map(|allow| OwnEntry { allow, time });
-    let earlier = StoredLists(router).set_own(&jid, entry).await?;
+    let stored = StoredLists(router);
+    let hard = match edit {
+        Edit::Block { hard: true } => {
+            admin.require(Capability::HardBlocks).await?;
+            true
+        }
+        // A script that repeats its blocks must not weaken one.
+        Edit::Block { hard: false } => stored.own_entry(&jid).await?.is_some_and(|it| it.hard),
+        Edit::Allow | Edit::Remove => false,
+    };
+    let (allow, time) = (edit == Edit::Allow, router.now());
+    let entry = (edit != Edit::Remove).then_some(OwnEntry { allow, hard, time });
+    let earlier = stored.set_own(&jid, entry).await?;
     spam.lists.mirror.announce().await;
     let standing = describe(admin, &jid.jid());
-    if allow.is_none() && earlier.is_none() {
+    if edit == Edit::Remove && earlier.is_none() {
         let why = format!(
             "the operator's list has no entry {jid}; {}",
             standing.message
         );
         return Err(Refusal::new(Code::NotFound, why));
     }
-    let message = standing.message;
-    Ok(SpamChange { message })
+    let SpamStanding {
+        hard, mut message, ..
+    } = standing;
+    if !hard && earlier.is_some_and(|entry| entry.hard) {
+        message += "; its hard block has ended";
+    }
+    Ok(SpamChange { hard, message })
 }
 
 /// Refuses an entry that would not match the senders that the operator means.
@@ -177,6 +223,7 @@ async fn list(admin: &Admin, mut items: ItemSender<'_, SpamEntry>) -> Result<(),
         let entry = SpamEntry {
             jid: jid.to_string(),
             allowed: entry.allow,
+            hard: entry.hard,
             added: format_utc(entry.time),
         };
         items.send(entry).await?;
@@ -191,22 +238,33 @@ async fn check(admin: &Admin, sender: SpamSender) -> Result<SpamStanding, Refusa
 }
 
 fn describe(admin: &Admin, jid: &Jid) -> SpamStanding {
-    let (list, message) = match admin.node.spam.lists.standing(jid, &admin.node.router) {
+    let standing = admin.node.spam.lists.standing(jid, &admin.node.router);
+    let hard = standing.is_hard();
+    let (list, message) = match standing {
         Standing::Unlisted => (None, format!("{jid} is on no block list")),
         Standing::Allowed => (None, format!("{jid} is exempt from the spam defense")),
-        Standing::Listed { list, is_domain } => {
+        Standing::Listed {
+            list, is_domain, ..
+        } => {
             let entry = if is_domain && !jid.is_domain() {
                 " with its domain"
             } else {
                 ""
             };
             let by = list.as_deref().unwrap_or("the operator's list");
-            let message = format!("{jid} is blocked{entry} by {by}");
+            let kind = if hard {
+                "for everyone (a hard block)"
+            } else {
+                "as a stranger: it still reaches its contacts, users who have written to it, and \
+                 rooms of which it is a member; `spam block --hard` stops that too"
+            };
+            let message = format!("{jid} is blocked{entry} by {by}, {kind}");
             (Some(list.unwrap_or_else(|| "operator".to_owned())), message)
         }
     };
     SpamStanding {
         blocked: list.is_some(),
+        hard,
         list,
         message,
     }

@@ -80,6 +80,8 @@ pub fn render(options: &Options, admin: &BareJid, host: Option<&str>, with_turn:
     );
     text += "\n# Users cannot register the name of a deleted account, or choose a short password.\n\
              [modules.register]\nkeep_deleted_days = 365\nmin_password_length = 8\n";
+    text += "\n# If you open registration, a new account can write to only this many strangers a day.\n\
+             [modules.spam]\nnew_account_contacts_per_day = 20\n";
     if with_turn {
         text += "\n# The relay for calls between devices that cannot reach each other.\n\
                  [modules.turn]\nenabled = true\n";

@@ -1,20 +1,14 @@
-//! Spam and abuse reports inside a block request (XEP-0377): they are stored, and the admins are
-//! notified.
+//! Reads the spam and abuse reports inside a block request (XEP-0377).
 
-use std::collections::HashMap;
 use std::sync::Arc;
 
-use meerkat_base::random::random_id;
 use meerkat_base::time::Millis;
-use meerkat_base::topic::Topic;
 use meerkat_config::Config;
 use meerkat_router::Router;
 use meerkat_router::account_cache::AccountInfo;
-use meerkat_router::account_cache::reports::{self, Report};
-use meerkat_services::events::report_event;
-use meerkat_storage::Capability;
-use parking_lot::Mutex;
-use xmpp_core::{BareJid, Element, Jid, Stanza, Type, ns};
+use meerkat_router::account_cache::reports::Report;
+use meerkat_services::reports::{self, Reporter};
+use xmpp_core::{BareJid, Element, Jid, ns};
 
 const REPORTING: &str = "urn:xmpp:reporting:1";
 /// Version 0.2 of the XEP, in which the reason is a child element.
@@ -31,26 +25,9 @@ pub const FEATURES: [&str; 4] = [
 const TEXT_CHARS: usize = 1_000;
 const WORD_CHARS: usize = 128;
 const STANZA_IDS: usize = 10;
-/// Maximum number of reports that one notification quotes.
-const QUOTED_REPORTS: usize = 5;
-/// Maximum number of notifications per reporter and window, so that one account cannot exhaust the
-/// shared limit.
-const NOTIFICATIONS_PER_ACCOUNT: u32 = 5;
-const WINDOW: Millis = 3_600_000;
 
 #[derive(Default)]
-pub struct Reports {
-    window: Mutex<Window>,
-}
-
-/// The notifications that this node has sent in the current hour.
-#[derive(Default)]
-struct Window {
-    since: Millis,
-    sent: u32,
-    /// Notifications per reporter. Has at most `sent` entries.
-    by_reporter: HashMap<BareJid, u32>,
-}
+pub struct Reports(reports::Reports);
 
 impl Reports {
     /// Handles the reports of a `<block/>` request that has succeeded.
@@ -74,50 +51,8 @@ impl Reports {
         if reports.is_empty() {
             return;
         }
-        let mut events = Vec::new();
-        if config.wants_events(Topic::Report) && router.capabilities().has(Capability::ReportEvents)
-        {
-            events.extend(reports.iter().map(|it| report_event(&account.jid, it)));
-        }
-        let stored = reports::add(router.store(), account.number, &reports, &events, limit);
-        if let Err(error) = stored.await {
-            tracing::warn!(reporter = %account.jid, %error, "failed to store a spam report");
-        }
-        let Some(left) =
-            self.count_notification(&account.jid, settings.report_notifications_per_hour, now)
-        else {
-            return;
-        };
-        let Ok(domain) = Jid::new(None, account.jid.domain(), None) else {
-            return;
-        };
-        let body =
-            Element::new("body", ns::CLIENT).text(&notification(&account.jid, &reports, left == 0));
-        for admin in &config.general.admins {
-            let message = Stanza::message(Type::Chat)
-                .with_id(&random_id())
-                .with_from(domain.clone());
-            Box::pin(router.send(message.with_to(admin.jid()).with_child(&body))).await;
-        }
-    }
-
-    /// Returns how many more notifications this reporter can cause in the window, or `None` if a
-    /// limit forbids this one.
-    fn count_notification(&self, reporter: &BareJid, limit: u32, now: Millis) -> Option<u32> {
-        let mut window = self.window.lock();
-        if now.saturating_sub(window.since) >= WINDOW {
-            *window = Window {
-                since: now,
-                ..Window::default()
-            };
-        }
-        let own = window.by_reporter.get(reporter).copied().unwrap_or(0) + 1;
-        let left = limit
-            .checked_sub(window.sent + 1)?
-            .min(NOTIFICATIONS_PER_ACCOUNT.checked_sub(own)?);
-        window.sent += 1;
-        window.by_reporter.insert(reporter.clone(), own);
-        Some(left)
+        let reporter = Reporter::Account(account);
+        self.0.submit(reporter, &reports, config, router).await;
     }
 }
 
@@ -181,23 +116,4 @@ fn archive_of(id: &str, item: &Element, reporter: &AccountInfo, router: &Router)
 
 fn truncated(text: &str, chars: usize) -> String {
     text.chars().take(chars).collect()
-}
-
-fn notification(reporter: &BareJid, reports: &[Report], is_last: bool) -> String {
-    let quoted = reports.iter().take(QUOTED_REPORTS);
-    let mut lines: Vec<String> = quoted
-        .map(|report| format!("{reporter} reported {report}"))
-        .collect();
-    if reports.len() > QUOTED_REPORTS {
-        lines.push(format!(
-            "See meerkatctl report list for {} more.",
-            reports.len() - QUOTED_REPORTS
-        ));
-    }
-    if is_last {
-        lines.push(
-            "The hourly notification limit is reached. See meerkatctl report list for later reports.".into(),
-        );
-    }
-    lines.join("\n")
 }

@@ -7,6 +7,7 @@ use meerkat_base::task::Task;
 use meerkat_router::hooks::{IqResult, Registrant};
 use meerkat_router::{Router, stanza_error};
 use meerkat_services::invites::{Invites, is_from_operator};
+use meerkat_services::spam::new_accounts::NewAccount;
 use meerkat_storage::invites::Invite;
 use meerkat_storage::subscription::SubscriptionType;
 use xmpp_core::{BareJid, StanzaError};
@@ -64,7 +65,7 @@ impl Register {
         let filter = self.filter.clone();
         let is_by_operator = is_from_operator(invite, &self.live.load());
         let is_assigned = invite.reserves(jid) && is_by_operator;
-        let invites = self.invites.clone();
+        let (invites, config) = (self.invites.clone(), self.live.load_full());
         let directory = self.directory.clone();
         let (groups, router) = (self.groups.clone(), router.clone());
         let (token, invite) = (token.clone(), invite.clone());
@@ -87,6 +88,9 @@ impl Register {
             if let Err(error) = created {
                 let _ = invites.change_uses(&token, 1).await;
                 return Err(refusal(&error));
+            }
+            if let Some(inviter) = invite.inviter.as_ref().filter(|_| !is_by_operator) {
+                NewAccount::mark(&router, &config, &own, Some(inviter)).await;
             }
             // The groups come first, because they can limit the account's reach.
             let account = std::slice::from_ref(&own);

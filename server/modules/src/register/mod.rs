@@ -14,6 +14,7 @@ use ahash::RandomState;
 use arc_swap::ArcSwap;
 use lru::LruCache;
 use meerkat_base::future::Fut;
+use meerkat_base::task::Task;
 use meerkat_base::time::Millis;
 use meerkat_config::{AuthBackend, Config, Limit, Network};
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
@@ -26,6 +27,7 @@ use meerkat_services::access::Access;
 use meerkat_services::accounts::{AccountError, AccountManager};
 use meerkat_services::groups::Groups;
 use meerkat_services::invites::Invites;
+use meerkat_services::spam::new_accounts::NewAccount;
 use meerkat_telemetry::limit::LimitKind;
 use parking_lot::Mutex;
 use xmpp_core::{BareJid, Condition, Element, ErrorType, Jid, Stanza, StanzaError, Type, ns};
@@ -212,7 +214,7 @@ impl Register {
         jid: &BareJid,
         password: &str,
         address: IpAddr,
-        router: &Router,
+        router: &Arc<Router>,
     ) -> Result<(), StanzaError> {
         if let Err(error) = self.count_attempt(address, router.now()) {
             router
@@ -222,8 +224,16 @@ impl Register {
         }
         let created = async {
             self.check_with_filter(jid, address, None, router).await?;
-            let created = self.directory.register(jid, password).await;
-            created.map_err(|error| refusal(&error))
+            let (directory, config) = (self.directory.clone(), self.live.load_full());
+            let (jid, password, router) = (jid.clone(), password.to_owned(), router.clone());
+            // In a separate task, so that closing the stream does not leave the account unmarked.
+            let created = Task::isolated("registration").spawn(async move {
+                let created = directory.register(&jid, &password).await;
+                created.map_err(|error| refusal(&error))?;
+                NewAccount::mark(&router, &config, &jid, None).await;
+                Ok(())
+            });
+            (created.await).unwrap_or_else(|_| Err(StanzaError::internal_server_error()))
         };
         created.await.inspect_err(|_| self.release_quota(address))
     }

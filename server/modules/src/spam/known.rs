@@ -4,53 +4,27 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use ahash::RandomState;
-use lru::LruCache;
-use meerkat_base::time::{DAY, Millis};
-use meerkat_router::Router;
+use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::hooks::{MaybeReady, OnSent, RoutedStanza, Verdict};
 use meerkat_router::peers::NodeCommand;
+use meerkat_router::{Router, retry_later_error};
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{AccountNumber, RemoteJidHash, StoreError};
-use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
-use xmpp_core::{BareJid, Kind, Stanza, Type, ns};
+use xmpp_core::{BareJid, ErrorType, Jid, Kind, Stanza, Type, ns};
 
-use super::SpamFilter;
+use super::requested::{Changes, is_requested};
+use super::{SpamFilter, StoreFailed};
+use crate::pubsub::Request;
 
 /// Reports whether an account has joined or written to a remote JID through a node.
 const HAS_APPROACHED: NodeCommand<Approach, bool> = NodeCommand::new("hasApproached");
-const PEER_TIMEOUT: Duration = Duration::from_secs(2);
+pub(super) const PEER_TIMEOUT: Duration = Duration::from_secs(2);
+/// Jingle (XEP-0166), whose responder sends requests of its own.
+const JINGLE: &str = "urn:xmpp:jingle:1";
 /// The pages of sent messages that are searched for one that the user wrote. It is usually among
 /// the newest.
 const ARCHIVE_PAGES: [usize; 4] = [8, 250, 250, 250];
-const MAX_RECENT: usize = 65_536;
-
-/// The pairs of an account and a remote JID that it has approached within a day. They spare
-/// lookups, and cover accounts without an archive.
-pub struct RecentPeers(Mutex<LruCache<u64, Millis, RandomState>>, RandomState);
-
-impl Default for RecentPeers {
-    fn default() -> RecentPeers {
-        let pairs = LruCache::unbounded_with_hasher(RandomState::new());
-        RecentPeers(Mutex::new(pairs), RandomState::new())
-    }
-}
-
-impl RecentPeers {
-    fn add(&self, account: &str, peer: &str, now: Millis) {
-        let mut pairs = self.0.lock();
-        pairs.put(self.1.hash_one((account, peer)), now);
-        if pairs.len() > MAX_RECENT {
-            pairs.pop_lru();
-        }
-    }
-
-    fn contains(&self, account: &BareJid, peer: &BareJid, now: Millis) -> bool {
-        let key = self.1.hash_one((account.as_str(), peer.as_str()));
-        self.0.lock().get(&key).is_some_and(|time| time + DAY > now)
-    }
-}
 
 /// Notes the stanzas to other servers that ask for messages in return.
 impl OnSent for SpamFilter {
@@ -60,14 +34,41 @@ impl OnSent for SpamFilter {
         router: &'a Arc<Router>,
     ) -> MaybeReady<'a, Verdict> {
         let stanza = &routed.stanza;
-        let is_archive_query = || stanza.kind == Kind::Iq && stanza.payload.has_ns(ns::MAM);
-        if let (true, Some(from), Some(to)) = (self.guards_strangers(), &stanza.from, &stanza.to)
-            && (is_written_by_user(stanza) || is_archive_query())
-        {
-            self.recent
-                .add(from.bare_str(), to.bare_str(), router.now());
+        let (Some(account), Some(from), Some(to)) =
+            (&routed.sender_account, &stanza.from, &stanza.to)
+        else {
+            return MaybeReady::Now(Verdict::Pass);
+        };
+        if router.is_ours(to.domain()) {
+            return MaybeReady::Now(Verdict::Pass);
         }
-        MaybeReady::Now(Verdict::Pass)
+        let is_screening = self.guards_strangers() || !self.lists.is_empty();
+        if is_screening {
+            let is_archive_query = stanza.kind == Kind::Iq && stanza.payload.has_ns(ns::MAM);
+            let is_call = stanza.type_ == Type::Set
+                && stanza
+                    .payload
+                    .attribute_of("jingle", JINGLE, "action")
+                    .is_some_and(|it| it == "session-initiate");
+            if is_written_by_user(stanza) || is_archive_query || is_call {
+                (self.recent).add((from.bare_str(), to.bare_str()), router.now());
+            }
+            self.await_answer(stanza, from, to, router);
+        }
+        // A request outlasts the settings, so it is stored even while nothing is refused.
+        let Some(changes) = Changes::of_request(stanza, to).filter(|_| !account.is_guest()) else {
+            return MaybeReady::Now(Verdict::Pass);
+        };
+        MaybeReady::later(async move {
+            match changes.store(account.number, router).await {
+                Ok(()) => Verdict::Pass,
+                Err(_) if is_screening => Verdict::Refuse(retry_later_error()),
+                Err(error) => {
+                    tracing::warn!(jid = %account.jid, %error, "failed to store a remote feed or registration");
+                    Verdict::Pass
+                }
+            }
+        })
     }
 }
 
@@ -79,6 +80,43 @@ struct Approach {
 }
 
 impl SpamFilter {
+    /// Returns whether the account knows the sender of a stanza, or has asked for the stanza.
+    pub(super) async fn wants(
+        &self,
+        account: &BareJid,
+        stanza: &Stanza,
+        from: &Jid,
+        router: &Arc<Router>,
+    ) -> Result<bool, StoreFailed> {
+        let Some(info) = router.accounts().find(account).get().await? else {
+            return Ok(false);
+        };
+        let may_be_from_room = stanza.kind == Kind::Message
+            && stanza.type_ != Type::Chat
+            && from.is_bare()
+            && !from.is_domain();
+        Ok(is_capability_query(&info, stanza, from)
+            || self.knows(account, &from.bare(), router).await?
+            || is_requested(info.number, stanza, from, router).await?
+            || (may_be_from_room && self.has_bookmark(info, &from.bare(), router).await?))
+    }
+
+    async fn has_bookmark(
+        &self,
+        account: Arc<AccountInfo>,
+        room: &BareJid,
+        router: &Arc<Router>,
+    ) -> Result<bool, StoreFailed> {
+        let Some(pep) = &self.pep else {
+            return Ok(false);
+        };
+        let mut request = Request::new(pep, account.jid.clone(), Some(account), router);
+        match Box::pin(request.has_bookmark(room)).await {
+            Err(error) if error.type_ == ErrorType::Wait => Err(StoreFailed),
+            found => Ok(found.unwrap_or(false)),
+        }
+    }
+
     /// Returns whether the account has the sender or its gateway in the roster, has joined it as a
     /// room, or has written to it. A missing account knows no one.
     pub(super) async fn knows(
@@ -116,7 +154,7 @@ impl SpamFilter {
             if answer.await == Some(true) {
                 // Otherwise each message of a remote room would wait for that node.
                 self.recent
-                    .add(account.as_str(), peer.as_str(), router.now());
+                    .add((account.as_str(), peer.as_str()), router.now());
                 return true;
             }
         }
@@ -130,14 +168,26 @@ impl SpamFilter {
     }
 
     /// Returns whether the account, on this node, has directed presence to a remote JID such as a
-    /// room, or has recently written to it.
+    /// room, is in it as a local room, or has recently written to it.
     fn has_approached_here(&self, account: &BareJid, peer: &BareJid, router: &Router) -> bool {
-        self.recent.contains(account, peer, router.now())
+        self.recent
+            .contains((account.as_str(), peer.as_str()), router.now())
             || router.local_sessions_of(account).iter().any(|session| {
                 let directed = session.directed();
                 directed.iter().any(|to| to.bare_str() == peer.as_str())
+                    || (router.has_rooms_at(peer.domain())
+                        && self.rooms.joined_by(session).contains(peer))
             })
     }
+}
+
+/// A contact's server asks for a client's capabilities to select its PEP events (XEP-0163
+/// section 4.2), and some do so in their own name.
+fn is_capability_query(account: &AccountInfo, stanza: &Stanza, from: &Jid) -> bool {
+    stanza.type_ == Type::Get
+        && from.is_domain()
+        && (stanza.payload.first()).is_some_and(|query| query.ns == ns::DISCO_INFO)
+        && (account.contacts().iter()).any(|contact| contact.jid.domain() == from.domain())
 }
 
 async fn has_archived_message(

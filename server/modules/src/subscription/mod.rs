@@ -228,7 +228,8 @@ async fn deliver_pending_requests(session: &Arc<Session>, spam: &SpamLists, rout
         let is_contact = info
             .as_deref()
             .is_some_and(|info| info.contact(&from).is_some());
-        if !is_contact && spam.standing(&from.jid(), router).is_listed() {
+        let standing = spam.standing(&from.jid(), router);
+        if standing.is_hard() || (standing.is_listed() && !is_contact) {
             continue;
         }
         match Stanza::read(&request) {

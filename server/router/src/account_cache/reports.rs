@@ -1,6 +1,6 @@
 //! Spam and abuse reports (XEP-0377) as they are stored: one JSON item of the reporting account. An
 //! account therefore cannot displace the reports of others, and its reports are exported and
-//! deleted with it.
+//! deleted with it. The server's report about an account is a second item of that account.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -14,7 +14,6 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::{BareJid, Jid};
 
 const COLLECTION: &str = "spam reports";
-const KEY: &str = "reports";
 /// Reporting accounts that are read from the store at a time.
 const PAGE: usize = 256;
 
@@ -37,11 +36,41 @@ pub struct Report {
     pub rooms: BTreeMap<String, BareJid>,
 }
 
+/// The author of the reports in one item of an account.
+#[derive(Clone, Copy)]
+pub enum Author {
+    /// The account, about others.
+    Account,
+    /// The server, about the account. Earlier releases ignore these.
+    Server,
+}
+
+impl Author {
+    const ALL: [Author; 2] = [Author::Account, Author::Server];
+
+    /// Returns the reporter's JID, which for the server is the account's domain.
+    pub fn jid(self, account: &BareJid) -> BareJid {
+        match self {
+            Author::Account => account.clone(),
+            Author::Server => {
+                BareJid::new(None, account.domain()).unwrap_or_else(|_| account.clone())
+            }
+        }
+    }
+
+    fn key(self) -> &'static str {
+        match self {
+            Author::Account => "reports",
+            Author::Server => "reports by the server",
+        }
+    }
+}
+
 /// Stores an account's reports, and keeps its newest `limit`. A report replaces an earlier one
 /// about the same JID. The same transaction adds `events` to the outbox.
 pub async fn add(
     store: &dyn Store,
-    owner: AccountNumber,
+    (owner, author): (AccountNumber, Author),
     reports: &[Report],
     events: &[ReportEvent],
     limit: usize,
@@ -55,7 +84,7 @@ pub async fn add(
         stored.drain(..stored.len().saturating_sub(limit));
     };
     collection(store, owner)
-        .update_within(COLLECTION_BYTES, KEY, events, add)
+        .update_within(COLLECTION_BYTES, author.key(), events, add)
         .await
 }
 
@@ -80,19 +109,16 @@ pub async fn newest(
             if domain.is_some_and(|domain| reporter.domain() != domain) {
                 continue;
             }
-            let reports: Vec<Report> = collection(store, owner)
-                .read(KEY)
-                .await?
-                .unwrap_or_default();
-            let wanted =
-                |report: &Report| about.is_none_or(|about| super::covers(about, &report.jid));
-            found.extend(
-                reports
-                    .into_iter()
-                    .rev()
-                    .filter(wanted)
-                    .map(|report| (reporter.clone(), report)),
-            );
+            let items = collection(store, owner).read_all::<Vec<Report>>().await?;
+            for (key, reports) in items {
+                let Some(author) = Author::ALL.into_iter().find(|it| it.key() == key) else {
+                    continue;
+                };
+                let wanted =
+                    |report: &Report| about.is_none_or(|about| super::covers(about, &report.jid));
+                let wanted = reports.into_iter().rev().filter(wanted);
+                found.extend(wanted.map(|report| (author.jid(&reporter), report)));
+            }
         }
         found.sort_by_key(|(_, report)| Reverse(report.time));
         found.truncate(limit);
@@ -125,7 +151,11 @@ pub async fn delete(
         after = *last;
         for (owner, reporter) in reporters {
             if domain.is_none_or(|domain| reporter.domain() == domain) {
-                deleted += collection(store, owner).update(KEY, delete).await?;
+                for author in Author::ALL {
+                    deleted += collection(store, owner)
+                        .update(author.key(), delete)
+                        .await?;
+                }
             }
         }
     }

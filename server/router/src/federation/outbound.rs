@@ -105,7 +105,9 @@ impl Federation<'_> {
     /// Routes a stanza to a domain that is neither served nor a service.
     pub(crate) async fn route_stanza(self, mut routed: Box<RoutedStanza>, to: Jid) -> Handled {
         for hook in &self.router.modules().outgoing {
-            hook.on_sent(&mut routed, self.router).get().await;
+            if let Verdict::Refuse(error) = hook.on_sent(&mut routed, self.router).get().await {
+                return self.router.refuse(&routed, &error);
+            }
         }
         let address = match self.admit_to_route(&mut routed, &to).await {
             Ok(address) => address,

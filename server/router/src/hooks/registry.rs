@@ -75,7 +75,7 @@ pub struct ModuleRegistry {
     pub sent_normal: Vec<Arc<dyn OnSent>>,
     /// Hooks for stanzas from other servers and components, before their recipient is looked up.
     pub incoming: Vec<Arc<dyn OnReceived>>,
-    /// The hooks that observe stanzas to other servers.
+    /// Hooks for stanzas to other servers and components. They may only pass or refuse one.
     pub outgoing: Vec<Arc<dyn OnSent>>,
     /// Hooks for stanzas to served domains.
     pub received: Vec<(&'static str, Arc<dyn OnReceived>)>,

@@ -12,6 +12,8 @@ use xmpp_core::Jid;
 /// The maximum number of entries of one list.
 pub const MAX_ENTRIES: usize = 100_000;
 const MAX_FILE_BYTES: u64 = 32 << 20;
+/// An operator edits a shorter list by hand, so its loss of entries is no sign of an error.
+const LONG_LIST_ENTRIES: usize = 20;
 const QUOTED_CHARS: usize = 80;
 
 /// The first half of the SHA-256 of a bare JID or a domain.
@@ -36,6 +38,17 @@ pub enum ListError {
         /// Its line, if the list is a file.
         line: Option<usize>,
     },
+    /// The file has no entries, as after a failed download. It applies all the same.
+    #[error("the file has no entries, so it blocks no one")]
+    Empty,
+    /// The file has lost most of its entries. The others apply.
+    #[error("the file has shrunk from {before} entries to {now}; it may be truncated")]
+    Shrunk {
+        /// The number of entries at the previous read.
+        before: usize,
+        /// The current number.
+        now: usize,
+    },
     /// The PubSub service did not answer a request, or returned an error.
     #[error("failed to {action}: {reason}")]
     Request {
@@ -47,6 +60,19 @@ pub enum ListError {
     /// The store failed.
     #[error(transparent)]
     Store(#[from] meerkat_storage::StoreError),
+}
+
+impl ListError {
+    /// Returns the warning for a file that is empty, or has lost more than half of a long list.
+    pub(super) fn of_loss(before: usize, now: usize) -> Option<ListError> {
+        match now {
+            0 => Some(ListError::Empty),
+            _ if before >= LONG_LIST_ENTRIES && now * 2 < before => {
+                Some(ListError::Shrunk { before, now })
+            }
+            _ => None,
+        }
+    }
 }
 
 /// Collects the entries of a list.

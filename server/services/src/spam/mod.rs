@@ -2,6 +2,7 @@
 //! those of PubSub services and files. Every node has all of them in memory.
 
 pub mod entries;
+pub mod new_accounts;
 pub mod stored;
 
 use std::collections::{BTreeMap, HashSet};
@@ -69,6 +70,8 @@ pub enum Standing {
         list: Option<String>,
         /// Whether the entry is the sender's whole domain.
         is_domain: bool,
+        /// Whether the block also holds for the users and rooms that know the sender.
+        is_hard: bool,
     },
 }
 
@@ -76,6 +79,11 @@ impl Standing {
     /// Returns whether a list blocks the sender.
     pub fn is_listed(&self) -> bool {
         matches!(self, Standing::Listed { .. })
+    }
+
+    /// Returns whether the sender is blocked even for those who know it.
+    pub fn is_hard(&self) -> bool {
+        matches!(self, Standing::Listed { is_hard: true, .. })
     }
 }
 
@@ -93,8 +101,14 @@ impl SpamLists {
         Arc::clone(&self.mirror.get())
     }
 
+    /// Returns whether the operator's list has no entry, and no other list is configured.
+    pub fn is_empty(&self) -> bool {
+        let current = self.mirror.get();
+        current.own.is_empty() && current.lists.is_empty()
+    }
+
     /// Looks up a sender. The operator's entries override the lists, and one for a JID overrides
-    /// one for its domain.
+    /// one for its domain, except that a block does not weaken a hard one.
     pub fn standing(&self, sender: &Jid, router: &Router) -> Standing {
         if router.is_ours(sender.domain()) {
             return Standing::Allowed;
@@ -102,20 +116,20 @@ impl SpamLists {
         let current = self.mirror.get();
         let (mut of_jid, mut of_domain) = (None, None);
         if !current.own.is_empty() {
-            let allows = |jid: &BareJid| current.own.get(jid).map(|entry| entry.allow);
-            of_jid = allows(&sender.bare());
-            of_domain = BareJid::new(None, sender.domain())
-                .ok()
-                .and_then(|it| allows(&it));
+            let domain = BareJid::new(None, sender.domain()).ok();
+            of_jid = current.own.get(&sender.bare());
+            of_domain = domain.and_then(|domain| current.own.get(&domain));
         }
-        if let Some(is_allowed) = of_jid.or(of_domain) {
-            let (list, is_domain) = (None, of_domain == Some(false));
-            let listed = Standing::Listed { list, is_domain };
-            return if is_allowed {
-                Standing::Allowed
-            } else {
-                listed
-            };
+        match of_jid.or(of_domain) {
+            Some(entry) if entry.allow => return Standing::Allowed,
+            Some(entry) => {
+                return Standing::Listed {
+                    list: None,
+                    is_domain: of_domain.is_some_and(|it| !it.allow),
+                    is_hard: entry.hard || of_domain.is_some_and(|it| it.hard),
+                };
+            }
+            None => {}
         }
         if current.lists.is_empty() {
             return Standing::Unlisted;
@@ -130,7 +144,11 @@ impl SpamLists {
             let entry = entry_of(name);
             if let Some(list) = current.lists.iter().find(|it| it.entries.contains(&entry)) {
                 let list = Some(list.name.clone());
-                return Standing::Listed { list, is_domain };
+                return Standing::Listed {
+                    list,
+                    is_domain,
+                    is_hard: false,
+                };
             }
         }
         Standing::Unlisted
@@ -212,9 +230,10 @@ async fn read_file(
     let mut list = LoadedList::empty(settings);
     let error = match read.unwrap_or_else(|error| Err(ListError::File(error.into()))) {
         Ok(read) => {
+            let loss = ListError::of_loss(known.entries.len(), read.entries.len());
             (list.entries, list.head.fetched) = (Arc::new(read.entries), Some(now));
             list.file_state = file_state;
-            read.invalid
+            loss.or(read.invalid)
         }
         Err(error) => {
             (list.entries, list.head.fetched) = (known.entries.clone(), known.head.fetched);

@@ -32,6 +32,9 @@ const SHARD_COUNT: Entry = 16;
 pub struct OwnEntry {
     /// True for an exception, false for a block.
     pub allow: bool,
+    /// True for a block that also holds for the users and rooms that know the sender.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub hard: bool,
     /// The time at which it was added.
     pub time: Millis,
 }
@@ -82,6 +85,11 @@ impl StoredLists<'_> {
         let earlier = OWN.replace(self.0, jid.as_str(), entry.as_ref()).await?;
         self.renew(OWN_KEY, |_| {}).await?;
         Ok(earlier)
+    }
+
+    /// Returns an entry of the operator's list.
+    pub async fn own_entry(self, jid: &BareJid) -> Result<Option<OwnEntry>, StoreError> {
+        OWN.read(self.0.store(), jid.as_str()).await
     }
 
     /// Returns the entries of a service's list.

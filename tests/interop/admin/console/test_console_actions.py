@@ -285,6 +285,11 @@ def test_sender_is_blocked_and_reset_link_is_created(site, console):
     console.click("New entry")
     console.submit("Add entry", {"Address or domain": "offers.example"})
     assert site.call("spam/check", jid="bot@offers.example")["blocked"]
+    console.sees("Blocked as a stranger")
+    site.call("spam/block", jid="offers.example", hard=True)
+    console.visit("reports")
+    console.visit("spam")
+    console.sees("Blocked for everyone")
     console.visit(f"accounts/{site.account().jid}")
     console.click("Reset link")
     console.click("Create link")

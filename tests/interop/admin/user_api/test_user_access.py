@@ -9,7 +9,8 @@ from meerkat_tests.filter_service import FilterService
 from meerkat_tests.server import BACKEND, DOMAIN, unique
 from meerkat_tests.waiting import eventually
 from support import graphql_shapes
-from support.graphql import GraphQL, as_user
+from support.graphql import Enum, GraphQL, as_user
+from support.logins import on_stream
 from support.rooms import MUC_SERVICE, light_room
 
 CHECK_AUTH = "{ checkAuth { username authStatus } }"
@@ -140,3 +141,19 @@ def test_the_message_filter_sees_users_but_not_operators(start_server, log_in):
         assert "spam" not in session.bodies()
         assert GraphQL(server).mutate("stanza.sendMessage", "id", from_=juliet.jid, to=romeo.jid, body="spam").value
         session.hears("spam")
+
+
+@pytest.mark.long
+def test_a_new_account_is_limited_but_not_its_operator(start_server):
+    server = start_server({"modules": {"register": {"enabled": True}, "spam": {"new_account_contacts_per_day": 1}}})
+    first, other = server.account(), server.account()
+    paris = replace(first, jid=f"paris@{DOMAIN}")
+    on_stream(server, lambda stream: stream.register(paris.user, paris.password))
+    api = as_user(paris)
+    room = api.mutate("muc_light.createRoom", "jid", mucDomain=f"muclight.{DOMAIN}").value["jid"]
+    assert api.mutate("stanza.sendMessage", "id", to=first.jid, body="hello").value
+    for reply in (api.mutate("stanza.sendMessage", "id", to=other.jid, body="hello"),
+                  api.mutate("roster.subscription", contact=other.jid, action=Enum("INVITE")),
+                  api.mutate("muc_light.inviteUser", room=room, recipient=other.jid)):
+        assert "daily limit of first contacts" in str(reply.errors)
+    assert GraphQL(server).mutate("stanza.sendMessage", "id", from_=paris.jid, to=other.jid, body="hello").value

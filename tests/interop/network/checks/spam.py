@@ -1,7 +1,9 @@
 """The spam defense, with Prosody as the list service, as the spammer's server, and as a second judge."""
 import asyncio
 import hashlib
+import itertools
 import re
+import signal
 
 import lab
 from checks import long, short
@@ -12,6 +14,11 @@ from servers import Meerkat, Prosody, meerkats
 from wire import JOIN, Scripted, Wire, chat, header
 
 NODE = "muc_bans_sha256"
+REFUSE = 'modules.spam.strangers = "refuse"'
+REGISTER = "<query xmlns='jabber:iq:register'>{}</query>"
+MUC_USER = "xmlns='http://jabber.org/protocol/muc#user'"
+MENTION = "<mentions xmlns='urn:xmpp:mmn:0'/>"
+_pings = itertools.count()
 
 
 def pubsub(request):
@@ -34,6 +41,24 @@ async def list_service():
     await extend(source, f'Component "{service}" "pubsub"\nadmins = {{ "curator@{source.domain}" }}\n').start()
     await (await Wire.to_server(source)).register("curator")
     return source, service, await client(source, "curator")
+
+
+def event(node="news"):
+    return f"<event xmlns='http://jabber.org/protocol/pubsub#event'><items node='{node}'><item id='1'/></items></event>"
+
+
+async def until_routed(wire, answers, remote, server):
+    """A server answers a ping only after it has decided on the earlier stanzas of the stream."""
+    id = f"ping{next(_pings)}"
+    wire.send(f"<iq type='get' id='{id}' from='{remote.domain}' to='{server.domain}'><ping xmlns='urn:xmpp:ping'/></iq>")
+    return await answers.expect(f"id=.{id}.")
+
+
+async def call_service(remote, server, service):
+    head = header("server", to=f"{service}.{server.domain}", from_=remote.domain)
+    wire = await Wire.secured(server.address, 5269, head, server.domain, remote.pem)
+    await wire.authenticate("EXTERNAL")
+    return wire
 
 
 async def join(party, room):
@@ -151,10 +176,18 @@ async def a_block_withholds_stored_requests():
     await again.expect(f"romeo@{remote.domain}")
     assert not again.find(f"bot@{remote.domain}")
 
+    # A roster item exempts the sender from all but a hard block.
+    await juliet.ask(None, f"<query xmlns='jabber:iq:roster'><item jid='{remote.jid}'/></query>", "type='result'", type="set")
+    await server.ctl(f"spam block {remote.jid} --hard")
+    await server.ctl(f"spam unblock bot@{remote.domain}")
+    again = await client(server, juliet.user)
+    await again.expect(f"bot@{remote.domain}")
+    assert not again.find("type='subscribe'", remote.jid)
+
 
 @short
 async def strangers_are_refused_until_they_are_known():
-    server, remote = await asyncio.gather(Meerkat('modules.spam.strangers = "refuse"').start(), Prosody().start())
+    server, remote = await asyncio.gather(Meerkat(REFUSE).start(), Prosody().start())
     juliet, nurse, romeo, paris = await client(server), await client(server), await client(remote), await client(remote)
     errors = []
     for recipient in (juliet.jid, f"nobody@{server.domain}"):
@@ -181,20 +214,33 @@ async def strangers_are_refused_until_they_are_known():
 
 @short
 async def a_stranger_cannot_pass_for_a_known_sender():
-    server, remote = await Meerkat('modules.spam.strangers = "refuse"').start(), await Scripted().start()
+    server, remote = await Meerkat(REFUSE).start(), await Scripted().start()
     juliet, nurse = await client(server), await client(server)
     await befriend(juliet, nurse)
     juliet.send(f"<message to='{remote.jid}' type='chat'><received xmlns='urn:xmpp:receipts' id='1'/></message>")
     answers = await remote.stream()
     await answers.expect("received")
     invitation = f"<x xmlns='http://jabber.org/protocol/muc#user'><invite from='{nurse.jid}'/></x>"
-    event = "<event xmlns='http://jabber.org/protocol/pubsub#event'/>"
     attempts = [("chat", "<body>offer</body>"), ("groupchat", "<body>offer</body>"), ("normal", invitation),
-                ("normal", f"{event}<x xmlns='jabber:x:conference' jid='offer@b.example'/>")]
+                ("normal", f"{event()}<x xmlns='jabber:x:conference' jid='offer@b.example'/>"), ("chat", event())]
     wire = await remote.call(server)
     for number, (kind, payload) in enumerate(attempts):
         wire.send(f"<message type='{kind}' id='try{number}' from='{remote.jid}' to='{juliet.full}'>{payload}</message>")
         has(await answers.expect("</error>"), f"try{number}", "service-unavailable")
+
+    # Only the answer to the user's request passes, once. The end of a relationship loses its text.
+    addresses, text = f"from='{remote.jid}' to='{juliet.full}'", "<offer xmlns='urn:example'/>"
+    juliet.send(f"<iq type='get' id='card' to='{remote.jid}'><vCard xmlns='vcard-temp'/></iq>")
+    await answers.expect("vcard-temp")
+    wire.send(f"<iq type='result' id='card' {addresses}/>")
+    for name, kind, id in (("iq", "result", "card"), ("iq", "set", "call"), ("message", "error", "bounce")):
+        wire.send(f"<{name} type='{kind}' id='{id}' {addresses}>{text}</{name}>")
+    wire.send(f"<message type='headline' id='offer' {addresses}>{event()}</message><presence {addresses}>{text}</presence>")
+    for kind in ("subscribe", "unsubscribe", "unavailable"):
+        wire.send(f"<presence type='{kind}' {addresses}><status>offer</status>{text}</presence>")
+    await juliet.expect("type='result'", "id='card'")
+    await juliet.expect("type='unavailable'", remote.jid)
+    assert not juliet.find("offer")
 
     # The reply to a message passes although no archive has that message.
     await juliet.ask(None, "<prefs xmlns='urn:xmpp:mam:2' default='never'/>", "type='result'", type="set")
@@ -218,6 +264,134 @@ async def first_contacts_are_limited():
     await server.ctl(f"spam allow {remote.domain}")
     wire.send(chat(users[2].jid, "allowed", remote.jid))
     await users[2].expect("allowed")
+
+
+@short
+async def a_hard_block_holds_for_those_who_know_the_sender():
+    settings = "modules.muc.lock_new_rooms = false\nmodules.pubsub.enabled = true"
+    server, remote = await Meerkat(settings).start(), await Scripted().start()
+    juliet, room, romeo = await client(server), f"hall@conference.{server.domain}", f"{remote.jid}/r"
+    juliet.send(chat(remote.jid, "stop"))
+    answers, wire, rooms = await remote.stream(), await remote.call(server), await call_service(remote, server, "conference")
+    assert await join(juliet, room)
+    membership = f"<query xmlns='http://jabber.org/protocol/muc#admin'><item affiliation='member' jid='{remote.jid}'/></query>"
+    await juliet.ask(room, membership, "type='result'", type="set")
+
+    has(await server.ctl(f"spam block {remote.jid}"), "as a stranger", "--hard")
+    wire.send(chat(juliet.jid, "known", romeo))
+    await juliet.expect("known")
+    rooms.send(f"<presence from='{romeo}' to='{room}/romeo'>{JOIN}</presence>")
+    await juliet.expect("<presence", f"{room}/romeo")
+    await remote.stream()
+    comment = pubsub("<publish node='comments'><item/></publish>")
+    service = await call_service(remote, server, "pubsub")
+    service.send(f"<iq type='set' id='comment' from='{romeo}' to='pubsub.{server.domain}'>{comment}</iq>")
+    has(await (await remote.stream()).expect("</iq>"), "forbidden", "block list")
+
+    # A later block without the option does not weaken it.
+    has(await server.ctl(f"spam block {remote.jid} --hard"), "for everyone")
+    assert (await server.data(f"spam block {remote.jid}"))["hard"] and (await server.data(f"spam check {remote.jid}"))["hard"]
+    has(await server.ctl("spam list"), "blocked for everyone")
+    await juliet.expect(f"{room}/romeo", "type='unavailable'")
+    invitation = f"<x {MUC_USER}><invite from='{romeo}' to='{juliet.jid}'><reason>insult</reason></invite></x>"
+    rooms.send(f"<message from='{romeo}' to='{room}'>{invitation}</message>")
+    juliet.send(f"<iq type='get' id='card' to='{romeo}'><vCard xmlns='vcard-temp'/></iq>")
+    await answers.expect("vcard-temp")
+    wire.send(f"<iq type='result' id='card' from='{romeo}' to='{juliet.full}'><insult xmlns='urn:example'/></iq>"
+              + chat(juliet.jid, "insult", romeo)
+              + f"<message from='den@{remote.domain}' to='{juliet.jid}'>{invitation}</message>"
+              + f"<presence type='unavailable' from='{romeo}' to='{juliet.full}'><status>insult</status></presence>")
+    await juliet.expect("id='card'", "type='error'")
+    await juliet.expect("type='unavailable'", f"from='{romeo}'")
+    await until_routed(wire, answers, remote, server)
+    await juliet.ask(server.domain, "<ping xmlns='urn:xmpp:ping'/>")
+    assert not juliet.find("insult")
+    has(await server.ctl(f"spam unblock {remote.jid}"), "hard block has ended")
+
+
+@long
+async def what_the_user_asked_for_arrives(nodes=1):
+    remote = await Scripted().start()
+    servers = await meerkats(nodes)
+    server, entry = servers[0], servers[-1]
+    juliet, gateway = await client(server), await Scripted().start()
+    feed, registered, bookmarked, joined = (f"{name}@{remote.domain}" for name in ("feed", "registered", "bookmarked", "joined"))
+
+    async def request(to, query, answers):
+        juliet.send(f"<iq type='set' id='request' to='{to}'>{query}</iq>")
+        await answers.expect("id=.request.")
+
+    # These requests precede the rules.
+    juliet.send(f"<presence to='{remote.jid}' type='unavailable'/><presence to='{gateway.domain}' type='unavailable'/>")
+    answers, gateway_answers = await remote.stream(), await gateway.stream()
+    await request(feed, pubsub(f"<subscribe node='news' jid='{juliet.jid}'/>"), answers)
+    await request(registered, REGISTER.format(""), answers)
+    await request(gateway.domain, REGISTER.format("<username>j</username>"), gateway_answers)
+    bookmark = f"<item id='{bookmarked}'><conference xmlns='urn:xmpp:bookmarks:1'/></item>"
+    await juliet.ask(None, pubsub(f"<publish node='urn:xmpp:bookmarks:1'>{bookmark}</publish>"), "type='result'", type="set")
+    for node in servers:
+        with (node.folder / "meerkat.toml").open("a") as file:
+            file.write(f"{REFUSE}\nmodules.spam.first_contacts_per_hour = 1\n")
+        await node.ctl("server reload")
+    wire = await remote.call(entry)
+    juliet.send(f"<presence to='{joined}/j'>{JOIN}</presence>")
+    juliet.send(f"<iq type='get' id='card' to='card@{remote.domain}'><vCard xmlns='vcard-temp'/></iq>")
+    await answers.expect("vcard-temp")
+    wire.send(f"<presence from='{joined}/j' to='{juliet.full}'><x {MUC_USER}><item affiliation='member' role='participant'/>"
+              f"<status code='110'/></x></presence><iq type='result' id='card' from='card@{remote.domain}' to='{juliet.full}'/>")
+    await juliet.expect(f"from='{joined}/j'")
+    await juliet.expect("id='card'", "type='result'")
+
+    juliet.xmpp.abort()
+    for node in servers:
+        await node.stop(signal.SIGTERM)
+    await asyncio.gather(*(node.start() for node in servers))
+    wire, gateway_wire = await remote.call(entry), await gateway.call(entry)
+
+    def send(round):
+        news = f"{event()}<body>news</body><store xmlns='urn:xmpp:hints'/>"
+        messages = [(feed, news), (registered, MENTION), (bookmarked, MENTION), (joined, MENTION)]
+        for number, (sender, payload) in enumerate(messages):
+            wire.send(f"<message id='{round}{number}' from='{sender}' to='{juliet.jid}'>{payload}</message>")
+        gateway_wire.send(chat(juliet.jid, f"{round}4", f"+123@{gateway.domain}"))
+    send("wanted")
+    wire.send(f"<message id='other' from='{feed}' to='{juliet.jid}'>{event('offers')}</message>")
+    wire.send(chat(juliet.jid, "other", joined))
+    juliet = await client(server, juliet.user)
+    for number in range(5):
+        await juliet.expect(f"id='wanted{number}'")
+
+    answers = await remote.stream()
+    await request(feed, pubsub(f"<unsubscribe node='news' jid='{juliet.jid}'/>"), answers)
+    for room in (registered, joined):
+        await request(room, REGISTER.format("<remove/>"), answers)
+    juliet.send(f"<iq type='set' id='request' to='{gateway.domain}'>{REGISTER.format('<remove/>')}</iq>")
+    gateway_answers = await gateway.stream()
+    await gateway_answers.expect("<remove")
+    retraction = f"<retract node='urn:xmpp:bookmarks:1'><item id='{bookmarked}'/></retract>"
+    await juliet.ask(None, pubsub(retraction), "type='result'", type="set")
+    send("unwanted")
+    has(await until_routed(wire, answers, remote, entry), *(f"unwanted{number}" for number in range(4)))
+    await gateway_answers.expect("unwanted4")
+    assert not juliet.find("id='unwanted") and not juliet.find("id='other'")
+
+
+@long
+async def what_the_user_asked_for_arrives_through_another_node():
+    await what_the_user_asked_for_arrives(nodes=2)
+
+
+@long
+async def an_emptied_list_file_is_reported():
+    server = Meerkat()
+    file = server.folder / "spam.txt"
+    file.write_text("".join(f"spam{number}.example\n" for number in range(30)))
+    server.configure(f'modules.spam.list = [{{ file = "{file}" }}]')
+    await server.start()
+    for text, warning in (("spam1.example\n", "shrunk from 30 entries to 1"), ("", "has no entries")):
+        file.write_text(text)
+        has(await server.ctl("spam status"), warning)
+        has(server.log(), warning)
 
 
 @long

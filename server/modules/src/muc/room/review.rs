@@ -7,12 +7,11 @@ use crate::muc::affiliation::Affiliation;
 use crate::muc::occupant::{Occupant, PresenceDetails};
 
 impl Room {
-    /// Returns whether a block list keeps a user out. An affiliation overrides it.
+    /// Returns whether a block list keeps a user out. An affiliation overrides all but a hard block.
     pub(super) fn is_listed(&self, account: &BareJid) -> bool {
-        self.affiliation_of(account) == Affiliation::None
-            && (self.rooms.spam)
-                .standing(&account.jid(), &self.router)
-                .is_listed()
+        let standing = self.rooms.spam.standing(&account.jid(), &self.router);
+        standing.is_hard()
+            || (standing.is_listed() && self.affiliation_of(account) == Affiliation::None)
     }
 
     /// Removes the occupants that are out of reach or on a block list, and updates the server's
