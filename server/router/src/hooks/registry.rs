@@ -192,7 +192,7 @@ impl RegistryBuilder {
         self.registry.incoming.push(hook);
     }
 
-    /// Registers a hook that observes stanzas to other servers. Its verdict is ignored.
+    /// Registers a hook for stanzas to other servers. Any verdict but a refusal passes the stanza.
     pub fn on_outgoing(&mut self, hook: Arc<dyn OnSent>) {
         self.registry.outgoing.push(hook);
     }
