@@ -5,7 +5,7 @@ import { h, uniqueId } from "../lib/dom.js";
 import { textField } from "./fields.js";
 import { form } from "./form.js";
 import { refresh } from "./loader.js";
-import { button } from "./parts.js";
+import { button, notice } from "./parts.js";
 import { toast } from "./toast.js";
 
 /** @import { Child } from "../lib/dom.js" */
@@ -19,7 +19,7 @@ import { toast } from "./toast.js";
  * @property {string} submit The text of the button that confirms.
  * @property {boolean} [isDestructive]
  * @property {string} [typeToConfirm] A name that the user must type, for actions that delete data permanently.
- * @property {(value: Values) => Promise<{message: string} | string | (() => void)>} run
+ * @property {(value: Values) => Promise<{message: string, warnings?: string[]} | string | (() => void)>} run
  *   Returns the confirmation to show, or a function that is called once the dialog is closed.
  */
 
@@ -49,6 +49,10 @@ export function ask({ title, description, fields, submit, isDestructive, typeToC
       });
       dialog.close();
       if (typeof outcome === "function") return outcome();
+      if (typeof outcome !== "string" && outcome.warnings?.length) {
+        const warnings = outcome.warnings.map((warning) => notice("warning", messageOf(warning)));
+        return show(title, h("p", {}, outcome.message), ...warnings);
+      }
       toast(typeof outcome === "string" ? outcome : outcome.message);
       refresh();
     },

@@ -66,18 +66,6 @@ fn findings(status: &GroupStatus, node: &Node) -> Vec<Finding> {
             "raise modules.groups.contacts, or replace that group with smaller ones",
         ));
     }
-    let register = &config.modules.register;
-    if (status.links_everyone || status.admits_everyone)
-        && register.enabled
-        && register.open
-        && config.auth_backend(domain) == AuthBackend::Internal
-    {
-        findings.push(Finding::warning(
-            check(),
-            "anyone can register, and then joins a group of everyone, whose members share their presence or a room",
-            "delete that group with `meerkatctl group delete`, or set modules.register.open = false",
-        ));
-    }
     let all = node.groups.cached(domain).unwrap_or_default();
     for (name, group) in all.groups.iter().filter(|(_, group)| group.invited) {
         if !group.shown_to.is_empty() && status.most_contacts >= limit.into() {

@@ -30,6 +30,7 @@ mod settings;
 mod spam;
 mod tracing;
 mod turn;
+mod unsafe_combinations;
 mod upload_total;
 mod waiting;
 mod webhooks;
@@ -176,7 +177,19 @@ async fn diagnose(subject: &Subject<'_>) -> Vec<Finding> {
                 )]
             })
         });
-    let (names, ports, services, cluster, collector, backends, features, admins, webhooks, filter) = tokio::join!(
+    let (
+        names,
+        ports,
+        services,
+        cluster,
+        collector,
+        backends,
+        features,
+        admins,
+        webhooks,
+        filter,
+        combinations,
+    ) = tokio::join!(
         dns::diagnose(config),
         listeners::diagnose(subject),
         join_all(services),
@@ -186,12 +199,14 @@ async fn diagnose(subject: &Subject<'_>) -> Vec<Finding> {
         Box::pin(features::diagnose(subject)),
         Box::pin(administrator::diagnose(config, *node)),
         Box::pin(webhooks::diagnose(config, *node)),
-        Box::pin(filter::diagnose(&config.modules.filter))
+        Box::pin(filter::diagnose(&config.modules.filter)),
+        Box::pin(unsafe_combinations::diagnose(subject))
     );
     let now = SystemTime::now()
         .duration_since(UNIX_EPOCH)
         .unwrap_or_default();
     let mut findings = credentials::diagnose(config);
+    findings.extend(combinations);
     findings.extend(names);
     findings.extend(tls::diagnose_certificates(
         &config.tls,

@@ -17,8 +17,6 @@ pub struct GroupStatus {
     pub most_contacts: u64,
     /// Whether some account gets all accounts as contacts.
     pub links_everyone: bool,
-    /// Whether a group of everyone has a room.
-    pub admits_everyone: bool,
     /// Whether a change is still being applied.
     pub is_pending: bool,
     /// The groups whose members cannot all join their room, each with the room's JID.
@@ -57,10 +55,6 @@ impl Node {
                 groups: all.groups.len(),
                 most_contacts: all.most_contacts(accounts),
                 links_everyone: all.links_everyone(),
-                admits_everyone: all
-                    .groups
-                    .values()
-                    .any(|it| it.everyone && it.room.is_some()),
                 is_pending: applied.get(domain) != Some(&self.groups.target(all)),
                 room_problems,
             });

@@ -32,6 +32,7 @@ mod start_error;
 mod token_key;
 mod turn;
 mod unclustered;
+pub mod unsafe_combinations;
 mod wiring;
 
 use std::path::{Path, PathBuf};

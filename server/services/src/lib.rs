@@ -25,5 +25,6 @@ mod sealed;
 pub mod size_limited_lru;
 pub mod spam;
 pub mod turn;
+pub mod unsafe_combinations;
 pub mod uploads;
 pub mod xmpp_uri;

@@ -5,6 +5,7 @@ use std::path::Path;
 
 use meerkat_config::{Change, Config};
 use meerkat_convert::Note;
+use meerkat_node::unsafe_combinations;
 
 /// Prints the changed settings on a terminal. Otherwise prints every key as TOML, with the warnings
 /// and the verdict as comments. Warnings do not affect the exit code, because the check may run as
@@ -28,6 +29,22 @@ pub fn report(
     );
     let store = meerkat_backends::backend(config, data_dir).check_settings();
     warnings.extend(store.err().map(|error| error.reason().to_string()));
+    let runtime = tokio::runtime::Builder::new_current_thread()
+        .enable_all()
+        .build()?;
+    let (combinations, unread) =
+        runtime.block_on(unsafe_combinations::without_node(config, data_dir));
+    // A name lookup that has timed out must not delay the exit.
+    runtime.shutdown_background();
+    warnings.extend(combinations.iter().map(ToString::to_string));
+    // This is no warning, because the database is often out of reach where the check runs.
+    let unread = unread.map(|error| {
+        format!(
+            "note: groups and added domains were not checked for unsafe combinations ({}); \
+             `meerkatctl doctor` checks them",
+            error.reason()
+        )
+    });
     let mut out = io::stdout().lock();
     let is_terminal = out.is_terminal();
     let settings = if is_terminal {
@@ -46,6 +63,7 @@ pub fn report(
     let notes = warnings
         .iter()
         .map(|warning| format!("warning: {warning}"))
+        .chain(unread)
         .chain([verdict]);
     for note in notes {
         // A file name must not end the comment.

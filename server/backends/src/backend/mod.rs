@@ -14,11 +14,13 @@ pub(crate) mod sqlite;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use bytes::Bytes;
 use meerkat_base::finding::Finding;
 use meerkat_base::future::Fut;
 use meerkat_config::{Config, MainStore};
 use meerkat_storage::import::ImportTarget;
 use meerkat_storage::{SchemaStatus, Store, StoreError, StoreFut, StoreObserver};
+use xmpp_core::BareJid;
 
 use crate::maintenance::backup::{Backup, BackupError};
 use crate::maintenance::status::{AcceptedDatabase, DatabaseStatus};
@@ -103,6 +105,16 @@ pub trait Backend: Send + Sync {
 
     /// Returns the names of the nodes that have a copy of the database, if it is replicated.
     fn replica_names(&self) -> StoreFut<'_, Vec<String>> {
+        Box::pin(std::future::ready(Ok(Vec::new())))
+    }
+
+    /// Reads the items of a collection, with their keys. It changes nothing, and works while a
+    /// server is running.
+    fn read_items<'a>(
+        &'a self,
+        _owner: &'a BareJid,
+        _collection: &'a str,
+    ) -> StoreFut<'a, Vec<(String, Bytes)>> {
         Box::pin(std::future::ready(Ok(Vec::new())))
     }
 

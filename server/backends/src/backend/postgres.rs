@@ -4,11 +4,13 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
+use bytes::Bytes;
 use meerkat_base::finding::Finding;
 use meerkat_base::future::Fut;
 use meerkat_config::Config;
 use meerkat_storage::import::ImportTarget;
 use meerkat_storage::{SchemaStatus, Store, StoreError, StoreFut, StoreObserver};
+use xmpp_core::BareJid;
 
 use super::Backend;
 use crate::events::outbox_gate;
@@ -90,6 +92,14 @@ impl Backend for PostgresBackend<'_> {
 
     fn check_data(&self) -> StoreFut<'_, Vec<String>> {
         Box::pin(async move { tools::check_data(&self.options()?).await })
+    }
+
+    fn read_items<'a>(
+        &'a self,
+        owner: &'a BareJid,
+        collection: &'a str,
+    ) -> StoreFut<'a, Vec<(String, Bytes)>> {
+        Box::pin(async move { tools::read_items(&self.options()?, owner, collection).await })
     }
 
     fn accept(&self) -> StoreFut<'_, AcceptedDatabase> {

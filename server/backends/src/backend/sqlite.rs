@@ -4,6 +4,7 @@
 use std::path::Path;
 use std::sync::Arc;
 
+use bytes::Bytes;
 use futures_util::future::LocalBoxFuture;
 use meerkat_base::finding::Finding;
 use meerkat_base::future::Fut;
@@ -11,6 +12,7 @@ use meerkat_base::path_status::{may_exist, may_have_content};
 use meerkat_config::Config;
 use meerkat_storage::import::ImportTarget;
 use meerkat_storage::{SchemaStatus, Store, StoreFut, StoreObserver};
+use xmpp_core::BareJid;
 
 use super::Backend;
 use crate::blobs::{cold_dir, uploads_dir};
@@ -105,6 +107,14 @@ impl Backend for SqliteBackend<'_> {
 
     fn replica_names(&self) -> StoreFut<'_, Vec<String>> {
         Box::pin(async move { tools::replica_names(&self.options()).await })
+    }
+
+    fn read_items<'a>(
+        &'a self,
+        owner: &'a BareJid,
+        collection: &'a str,
+    ) -> StoreFut<'a, Vec<(String, Bytes)>> {
+        Box::pin(async move { tools::read_items(&self.options(), owner, collection).await })
     }
 }
 

@@ -1,8 +1,10 @@
 //! Operator commands for PostgreSQL. They work whether or not a server is running.
 
+use bytes::Bytes;
 use meerkat_storage::{Finish, Lineage, SchemaStatus, StoreError};
 use sqlx::Connection;
 use sqlx::postgres::PgConnection;
+use xmpp_core::BareJid;
 
 use super::connect::{self, OpenError};
 use super::failure::is_out_of_locks;
@@ -10,6 +12,7 @@ use super::locks::LockTable;
 use super::primary::{State, history};
 use super::{Options, leases, schema, upgrade};
 use crate::maintenance::status::{AcceptedDatabase, DatabaseStatus};
+use crate::sql::items::ITEMS_BY_JID;
 use crate::sql::migrations::RELEASED;
 
 /// Returns the database's schema versions, size, row counts, running nodes and leases.
@@ -143,6 +146,23 @@ pub async fn schema_status(options: &Options) -> Result<SchemaStatus, StoreError
     schema::read_status(&mut connection)
         .await
         .map_err(|error| options.context.error(&error))
+}
+
+/// Reads the items of a collection.
+pub async fn read_items(
+    options: &Options,
+    owner: &BareJid,
+    collection: &str,
+) -> Result<Vec<(String, Bytes)>, StoreError> {
+    let mut connection = connect::connect(options).await.map_err(OpenError::error)?;
+    let query = sqlx::query_as(ITEMS_BY_JID)
+        .bind(owner.as_str())
+        .bind(collection);
+    let rows = query.fetch_all(&mut connection).await;
+    let rows: Vec<(String, Vec<u8>)> = rows.map_err(|error| options.context.error(&error))?;
+    Ok(Vec::from_iter(
+        rows.into_iter().map(|(key, value)| (key, value.into())),
+    ))
 }
 
 /// Returns all inconsistencies in one snapshot of the database. Nodes may keep writing meanwhile.

@@ -48,6 +48,9 @@ pub const TABLES: &[Table] = &[
 /// Stores a shared secret. The first committed value wins, whichever node proposed it.
 pub const SHARE_SECRET: &str =
     "INSERT INTO shared_secret (name, value) VALUES ($1, $2) ON CONFLICT DO NOTHING";
+/// The items of the collection `$2` of the account with the JID `$1`.
+pub const ITEMS_BY_JID: &str = "SELECT key, value FROM item
+    WHERE owner = (SELECT number FROM account WHERE jid = $1) AND collection = $2";
 const ITEM: &str = "SELECT value FROM item WHERE owner = $1 AND collection = $2 AND key = $3";
 
 impl Items for SqlReads {

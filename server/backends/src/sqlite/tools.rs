@@ -1,7 +1,9 @@
 //! Operator commands for SQLite. The read-only ones also work while a server is running.
 
+use bytes::Bytes;
 use meerkat_base::path_status::may_exist;
 use meerkat_storage::{Finish, SchemaStatus, StoreError};
+use xmpp_core::BareJid;
 
 use super::connection::Connection;
 use super::failure::{ErrorContext, SqliteError};
@@ -9,6 +11,7 @@ use super::open::{self, Options};
 use super::schema;
 use super::threads::Threads;
 use crate::maintenance::status::DatabaseStatus;
+use crate::sql::items::ITEMS_BY_JID;
 
 pub async fn status(options: &Options) -> Result<DatabaseStatus, StoreError> {
     on_thread(options, read_status).await
@@ -151,6 +154,26 @@ pub async fn replica_names(options: &Options) -> Result<Vec<String>, StoreError>
                 &[],
             )
             .map_err(error)
+    })
+    .await
+}
+
+/// Reads the items of a collection. A database that does not exist yet has none.
+pub async fn read_items(
+    options: &Options,
+    owner: &BareJid,
+    collection: &str,
+) -> Result<Vec<(String, Bytes)>, StoreError> {
+    if !may_exist(&options.path) {
+        return Ok(Vec::new());
+    }
+    let (owner, collection) = (owner.to_string(), collection.to_owned());
+    on_thread(options, move |options, named| {
+        let rows = read(options, named)?.all(ITEMS_BY_JID, &[&owner, &collection]);
+        let rows: Vec<(String, Vec<u8>)> = rows.map_err(|error| named.error(&error))?;
+        Ok(Vec::from_iter(
+            rows.into_iter().map(|(key, value)| (key, value.into())),
+        ))
     })
     .await
 }

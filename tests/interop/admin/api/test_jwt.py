@@ -68,11 +68,13 @@ def check_recovery(server, other):
     """Recovers an account on `server`, and tries its tokens on `other`."""
     stolen = {"iat": int(time.time()), "exp": int(time.time()) + 600}
     assert accepts(other, DOMAIN, GENERAL, **stolen) and accepts(other, DOMAIN, GENERAL)
+    token = signed_jwt(GENERAL, {"sub": "ann", **stolen})
+    assert bearer(other, token) == "success"
     assert "need the claim `iat`" in server.ctl("account", "recover", "--user", f"ann@{DOMAIN}", "--external")
     assert accepts(other, DOMAIN, GENERAL, iat=int(time.time()))
     with logged(other, "issued before the account's recovery"):
         assert not accepts(other, DOMAIN, GENERAL, **stolen)
-    assert bearer(other, signed_jwt(GENERAL, {"sub": "ann", **stolen})) != "success"
+    assert bearer(other, token) != "success"
     with logged(other, "iat is missing"):
         assert not accepts(other, DOMAIN, GENERAL)
     assert not accepts(other, DOMAIN, GENERAL, iat=stolen["iat"] * 1000)

@@ -11,9 +11,10 @@ use meerkat_services::domains::{DOMAINS, DomainState, StoredDomain};
 use serde::{Deserialize, Serialize};
 use tokio::time::Instant;
 
-use super::DomainArg;
+use super::{DomainArg, StoredChange};
 use crate::commands::domain;
 use crate::commands::shared::text::one_line;
+use crate::commands::shared::warnings::write_warnings;
 use crate::{Admin, Code, ItemSender, Refusal, Subject};
 
 const MAX_HOST_TYPE_BYTES: usize = 250;
@@ -62,6 +63,9 @@ pub(crate) struct LabeledDomain {
     status: DomainStatus,
     #[serde(rename = "type")]
     origin: DomainOrigin,
+    /// The unsafe combinations that the change has created.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    warnings: Vec<String>,
 }
 
 /// The state of a domain.
@@ -93,7 +97,8 @@ impl fmt::Display for LabeledDomain {
             DomainStatus::Deleted => "removed",
         };
         let host_type = one_line(&self.host_type);
-        write!(f, "{}  {status}, host type {host_type}", self.domain)
+        write!(f, "{}  {status}, host type {host_type}", self.domain)?;
+        write_warnings(f, &self.warnings)
     }
 }
 
@@ -110,6 +115,14 @@ impl LabeledDomain {
                 Some(DomainState::Removing) => DomainStatus::Deleting,
             },
             origin: stored.map_or(DomainOrigin::Static, |_| DomainOrigin::Dynamic),
+            warnings: Vec::new(),
+        }
+    }
+
+    fn changed(StoredChange { result, stored }: StoredChange) -> LabeledDomain {
+        LabeledDomain {
+            warnings: result.warnings,
+            ..LabeledDomain::new(&result.domain, Some(&stored))
         }
     }
 }
@@ -132,7 +145,7 @@ pub(crate) async fn add(
         key: None,
     };
     let change = domain::add(admin, arguments, Some(host_type)).await?;
-    Ok(LabeledDomain::new(&name, Some(&change.stored)))
+    Ok(LabeledDomain::changed(change))
 }
 
 pub(crate) async fn set_state(
@@ -141,10 +154,7 @@ pub(crate) async fn set_state(
     state: DomainState,
 ) -> Result<LabeledDomain, Refusal> {
     let change = domain::set_state(admin, DomainArg { domain }, state).await?;
-    Ok(LabeledDomain::new(
-        &change.result.domain,
-        Some(&change.stored),
-    ))
+    Ok(LabeledDomain::changed(change))
 }
 
 /// Starts the removal of a domain. The host type must match if the domain has a label.

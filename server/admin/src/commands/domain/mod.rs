@@ -20,7 +20,8 @@ use xmpp_core::date::format_utc;
 
 use self::labeled::{DomainAndHostType, DomainOption, HostTypeOption};
 use self::password::SetDomainPassword;
-use super::shared::text::{counted, display_fields};
+use super::shared::text::counted;
+use super::shared::warnings::{WarningWatch, write_warnings};
 use crate::rule::Effect::Change;
 use crate::rule::Rule;
 use crate::rule::Target::{Recorded, Scope};
@@ -161,9 +162,17 @@ pub(super) struct DomainChange {
     #[cfg_attr(feature = "schemas", schemars(with = "String"))]
     state: DomainState,
     message: String,
+    /// The unsafe combinations that the change has created.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    warnings: Vec<String>,
 }
 
-display_fields!(DomainChange: message);
+impl fmt::Display for DomainChange {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.message)?;
+        write_warnings(f, &self.warnings)
+    }
+}
 
 /// A change to a domain, with the record that was written.
 pub(super) struct StoredChange {
@@ -390,6 +399,7 @@ async fn store(
 ) -> Result<StoredChange, Refusal> {
     let capabilities = node.router.capabilities();
     capabilities.require(Capability::DynamicDomains).await?;
+    let watch = WarningWatch::start(node, name).await;
     stored.changed = node.router.now();
     DOMAINS.replace(&node.router, name, Some(&stored)).await?;
     let mut message = format!("The domain {name} {outcome}");
@@ -405,6 +415,7 @@ async fn store(
         domain: name.to_owned(),
         state: stored.state,
         message,
+        warnings: watch.finish().await,
     };
     Ok(StoredChange { result, stored })
 }

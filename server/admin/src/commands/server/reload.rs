@@ -4,6 +4,7 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
+use crate::commands::shared::warnings::write_warnings;
 use crate::{Admin, CheckResult, Code, Refusal};
 
 /// The result of a reload.
@@ -17,6 +18,9 @@ pub struct ReloadResult {
     pub need_restart: Vec<ChangedSetting>,
     /// One error message per change that could not be applied. The previous values stay in use.
     pub refused: Vec<String>,
+    /// The unsafe combinations that are in effect, or will be after a restart.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<String>,
 }
 
 /// A setting that a reload found changed.
@@ -45,9 +49,10 @@ impl fmt::Display for ReloadResult {
             }
         }
         if lines.is_empty() {
-            return f.write_str("The configuration was reloaded; nothing has changed");
+            lines.push("The configuration was reloaded; nothing has changed".to_owned());
         }
-        f.write_str(&lines.join("\n"))
+        f.write_str(&lines.join("\n"))?;
+        write_warnings(f, &self.warnings)
     }
 }
 

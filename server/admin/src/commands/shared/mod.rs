@@ -12,3 +12,4 @@ pub(super) mod outgoing;
 pub(super) mod page;
 pub(super) mod room_management;
 pub(super) mod text;
+pub(super) mod warnings;
