@@ -20,8 +20,13 @@ pub enum SendAs<'a> {
     ServerForOperator,
     /// A sender with owner privileges in a room, who need not be an occupant.
     RoomOwner(&'a BareJid, &'a Jid, Option<Box<NewKey>>),
-    /// The local author, if any, of a message that an operator has removed.
-    RemovedAuthor(Option<&'a BareJid>),
+    /// The author of a message that an operator has removed.
+    RemovedAuthor {
+        /// The author's account, if it is local and still exists.
+        account: Option<&'a BareJid>,
+        /// Whether the other party stores the message too.
+        has_arrived: bool,
+    },
     /// The local author, in `from`, of a chat message that an operator edits.
     EditedAuthor(Option<Box<NewKey>>),
 }
@@ -51,8 +56,8 @@ pub async fn send_message(
     }
     let from = match sender {
         SendAs::RoomOwner(_, from, _) => Some(from),
-        // A removal follows its message, as it does past a block.
-        SendAs::RemovedAuthor(_) => None,
+        // A removal follows its message. One that never arrived must not carry a reason across.
+        SendAs::RemovedAuthor { has_arrived, .. } if has_arrived => None,
         _ => stanza.from.as_ref(),
     };
     if let (Some(from), Some(to)) = (from, &stanza.to) {
@@ -74,8 +79,8 @@ pub async fn send_message(
         SendAs::EditedAuthor(key) => {
             Box::pin(router.submit_from_api(Authority::Correction, stanza, key)).await?;
         }
-        SendAs::RemovedAuthor(author) => {
-            Box::pin(router.send_removal_notice(author, stanza)).await?;
+        SendAs::RemovedAuthor { account, .. } => {
+            Box::pin(router.send_removal_notice(account, stanza)).await?;
         }
     }
     Ok(None)

@@ -13,7 +13,9 @@ use meerkat_services::conversation::reference::KEEP_UNREAD;
 use meerkat_storage::idempotency::NewKey;
 use meerkat_telemetry::limit::LimitKind;
 use serde::{Deserialize, Serialize};
-use xmpp_core::{Condition, Element, Jid, Kind, Stanza, StanzaError, StreamError, Type, ns};
+use xmpp_core::{
+    BareJid, Condition, Element, Jid, Kind, Stanza, StanzaError, StreamError, Type, ns,
+};
 
 use self::messages::{GetLastMessages, SubscribeForMessages};
 use self::submission::Submitted;
@@ -459,6 +461,13 @@ fn new_id() -> String {
 pub(super) async fn check_recipient(admin: &Admin, from: &Jid, to: &Jid) -> Result<(), Refusal> {
     // A caller must not learn which accounts exist beyond its reach.
     if let Err(error) = admin.check_reach(from, to).await {
+        // Nor which accounts of a visible domain have a limit of their own.
+        let domain = BareJid::new(None, to.domain());
+        if error == StanzaError::service_unavailable()
+            && domain.is_ok_and(|domain| admin.may_see(&domain.jid()))
+        {
+            return Err(AccountError::Missing(to.bare()).into());
+        }
         let refusal = Refusal::from(error);
         let reason = (!refusal.is_temporary()).then_some(RefusalReason::OutOfReach);
         return Err(refusal.because(reason));

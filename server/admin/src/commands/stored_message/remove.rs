@@ -150,7 +150,7 @@ async fn retract(
         .chain([message])
         .flat_map(MessageHistory::versions);
     write_tombstones(admin, versions.cloned().collect(), &retraction).await?;
-    notify(admin, original, retraction).await
+    notify(admin, original, retraction, !copies.is_empty()).await
 }
 
 /// Sends a retraction in the name of a message's author. Returns the error if the recipient rejects it.
@@ -158,9 +158,14 @@ pub(super) async fn notify(
     admin: &Admin,
     original: &StoredEntry,
     retraction: Stanza,
+    has_arrived: bool,
 ) -> Result<Option<StanzaError>, Refusal> {
     let author = current_author(admin, original).await?;
-    let sent = outgoing::send(admin, retraction, SendAs::RemovedAuthor(author.as_ref())).await;
+    let sender = SendAs::RemovedAuthor {
+        account: author.as_ref(),
+        has_arrived,
+    };
+    let sent = outgoing::send(admin, retraction, sender).await;
     match sent.map_err(StanzaError::from) {
         Err(error) if error.type_ == ErrorType::Wait => Err(error.into()),
         sent => Ok(sent.err()),

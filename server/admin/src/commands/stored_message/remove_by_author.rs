@@ -261,13 +261,14 @@ impl Removal<'_, '_> {
             copies.extend(other.copy_of(&version).await?);
             is_undelivered |= is_queued(&other, &version).await?;
         }
+        let has_arrived = copies.len() > 1;
         let message = MessageHistory::of(version);
         let retraction = remove::retraction(archive, &message, self.reason)?;
         remove::write_tombstones(self.admin, copies, &retraction).await?;
         // Notices of messages that no client has received would only fill the offline queue.
         if is_announced && !is_undelivered {
             // A recipient who rejects the notice learns of the removal from its archive.
-            remove::notify(self.admin, &message.original, retraction).await?;
+            remove::notify(self.admin, &message.original, retraction, has_arrived).await?;
         }
         Ok(())
     }
