@@ -6,6 +6,7 @@
 mod access;
 mod admin;
 mod availability;
+mod boundaries;
 mod cluster;
 mod cold;
 #[path = "../compat/mod.rs"]

@@ -22,7 +22,17 @@ impl Operator {
     /// JSON of the HTTP API.
     pub async fn run(&self, name: &str, arguments: Value) -> Result<Value, Value> {
         let caller = Caller::unrestricted("operator", Interface::Http);
-        let outcome = self.0.call(&caller, name, arguments).await;
+        self.run_as(&caller, name, arguments).await
+    }
+
+    /// Like [`Operator::run`], with the rights of a caller.
+    pub async fn run_as(
+        &self,
+        caller: &Caller,
+        name: &str,
+        arguments: Value,
+    ) -> Result<Value, Value> {
+        let outcome = self.0.call(caller, name, arguments).await;
         outcome.map_err(|refusal| serde_json::json!(refusal))
     }
 }

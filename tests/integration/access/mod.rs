@@ -17,7 +17,7 @@ mod missed_events;
 mod model;
 mod observations;
 mod opt_outs;
-mod stream;
+pub mod stream;
 mod world;
 
 use meerkat_tests::seeds::seeds;

@@ -6,7 +6,7 @@ mod catalog;
 mod idempotency;
 mod openapi;
 mod results;
-mod samples;
+pub mod samples;
 mod secrets;
 mod socket;
 mod text;

@@ -85,6 +85,7 @@ SLOW_TESTS = {
     "tests/access": ["opt_outs::",
                      "access_follows_the_model_on_three_nodes"],
     "tests/availability": [""],
+    "tests/boundaries": ["slow_columns", "between_two_nodes"],
     "tests/compat": ["snapshots_between_releases"],
     "tests/stores": ["on_postgres_over_tls::", "on_three_replicas", "copies::random_writes", "copies::the_upgrade",
                      "copies::a_node_that_missed",

@@ -186,8 +186,13 @@ impl InProcessServer {
     /// Runs a command of the HTTP API, such as `account/banUser`, on a node. The error is the JSON
     /// of the refusal.
     pub async fn command(&self, node: usize, name: &str, arguments: Value) -> Result<Value, Value> {
+        Box::pin(self.operator(node).run(name, arguments)).await
+    }
+
+    /// Returns the front end for the commands of a node.
+    pub fn operator(&self, node: usize) -> &Operator {
         let create = || self.nodes.iter().cloned().map(Operator::new).collect();
-        Box::pin(self.operators.get_or_init(create)[node].run(name, arguments)).await
+        &self.operators.get_or_init(create)[node]
     }
 
     /// Returns the network between the nodes, or `None` for a single node. The node with the index
