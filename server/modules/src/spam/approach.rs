@@ -10,7 +10,7 @@ pub enum Approach {
     Message,
     /// A subscription request.
     Request,
-    /// Presence, a headline with only a PubSub event, or an IQ that reaches a client or changes the
+    /// Presence, a headline with only a PEP event, or an IQ that reaches a client or changes the
     /// account's data. It does not count as a first contact.
     Signal,
     /// A stanza that no user sees, such as a request for encryption keys. Only a block list stops
@@ -37,7 +37,10 @@ impl Approach {
             }
             // Other types are stored, whatever their payload.
             (Kind::Message, Type::Headline) if is_plain_event(stanza) => {
-                if event_node(stanza).is_some_and(|node| is_key_node(&node)) {
+                // The user may have subscribed to a service before an import or an upgrade. Apps
+                // ignore the events of other services.
+                let is_from_service = stanza.from.as_ref().is_some_and(Jid::is_domain);
+                if is_from_service || event_node(stanza).is_some_and(|node| is_key_node(&node)) {
                     Approach::Lookup
                 } else {
                     Approach::Signal

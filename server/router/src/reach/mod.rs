@@ -93,7 +93,7 @@ impl Router {
         self.reach.policy.load().lists(account)
     }
 
-    /// Returns whether an account's levels exclude entities that a room or a service reaches.
+    /// Returns whether an account has a narrower level than a room or a service.
     pub fn is_more_limited(&self, account: &Jid, service: &Jid) -> bool {
         self.is_reach_limited() && (self.reach.policy.load()).is_narrower(account, service, self)
     }

@@ -98,7 +98,8 @@ impl ReachPolicy {
         });
         // For a service, `contacts` means `domain`.
         let stays_in_domain = other.domain || other.contacts;
-        own.contacts || (!stays_in_domain && (own.domain || (own.server && !other.server)))
+        (own.contacts && !other.contacts)
+            || (!stays_in_domain && (own.domain || (own.server && !other.server)))
     }
 
     /// See [`Router::reaches`].

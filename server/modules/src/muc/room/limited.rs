@@ -20,12 +20,12 @@ use crate::muc::store_unavailable;
 const MAX_OWNERS: usize = 64;
 
 impl Room {
-    /// Returns whether the room reaches users whom this account does not.
+    /// Returns whether the account has a narrower level than the room.
     pub(super) fn is_limited(&self, account: &BareJid) -> bool {
         self.router.is_more_limited(&account.jid(), &self.jid.jid())
     }
 
-    /// Returns whether the room has owners, and the level of each excludes the user.
+    /// Returns whether the room has owners, and each is limited in a way that excludes the user.
     pub(super) async fn is_beyond_owners(&self, user: &BareJid) -> Result<bool, StoreError> {
         if !self.router.is_reach_limited() {
             return Ok(false);
@@ -33,6 +33,9 @@ impl Room {
         let owners = self.with_affiliation(Affiliation::Owner).take(MAX_OWNERS);
         let owners = Vec::from_iter(owners.map(|(owner, _)| owner.jid()));
         for owner in &owners {
+            if !self.is_limited(&owner.bare()) {
+                return Ok(false);
+            }
             let reachability = self.router.reachability(owner, &user.jid()).await?;
             if !matches!(reachability, Reachability::SenderLimited(_)) {
                 return Ok(false);
