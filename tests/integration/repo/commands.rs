@@ -7,8 +7,8 @@ use meerkat_admin::commands::rules;
 use crate::repo::layers::{code, source_files};
 use crate::repo::root;
 
-/// The implementations of `Display` whose text `display_fields!` cannot reproduce.
-const HAND_WRITTEN_LAYOUTS: usize = 77;
+/// The implementations of `Display` whose released text `display_fields!` cannot reproduce.
+const HAND_WRITTEN_LAYOUTS: usize = 75;
 
 #[test]
 fn only_one_function_sends_stanzas() {

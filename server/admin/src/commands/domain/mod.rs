@@ -20,8 +20,8 @@ use xmpp_core::date::format_utc;
 
 use self::labeled::{DomainAndHostType, DomainOption, HostTypeOption};
 use self::password::SetDomainPassword;
-use super::shared::text::counted;
-use super::shared::warnings::{WarningWatch, write_warnings};
+use super::shared::text::{counted, display_fields};
+use super::shared::warnings::WarningWatch;
 use crate::rule::Effect::Change;
 use crate::rule::Rule;
 use crate::rule::Target::{Recorded, Scope};
@@ -167,12 +167,7 @@ pub(super) struct DomainChange {
     warnings: Vec<String>,
 }
 
-impl fmt::Display for DomainChange {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.message)?;
-        write_warnings(f, &self.warnings)
-    }
-}
+display_fields!(DomainChange: message; warnings);
 
 /// A change to a domain, with the record that was written.
 pub(super) struct StoredChange {

@@ -19,8 +19,8 @@ use xmpp_core::{BareJid, Element, ns};
 use self::lifted::LiftedReach;
 use super::muc::target::Target;
 use super::shared::args;
-use super::shared::text::{attributes, counted, field, flag, row};
-use super::shared::warnings::{WarningWatch, write_warnings};
+use super::shared::text::{attributes, counted, display_fields, field, flag, row};
+use super::shared::warnings::WarningWatch;
 use crate::rule::Effect::{Change, Read};
 use crate::rule::Rule;
 use crate::rule::Target::{Account, Recorded, Scope};
@@ -251,12 +251,7 @@ impl GroupChange {
     }
 }
 
-impl fmt::Display for GroupChange {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.message)?;
-        write_warnings(f, &self.warnings)
-    }
-}
+display_fields!(GroupChange: message; warnings);
 
 impl fmt::Display for GroupEntry {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
