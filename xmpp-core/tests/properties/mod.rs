@@ -11,13 +11,15 @@ mod recipients;
 mod rxml;
 mod tape;
 
-/// Returns a configuration for `count` cases, unless `PROPTEST_CASES` overrides it.
+/// Returns a configuration for `count` cases from a fixed seed. `PROPTEST_CASES` selects another
+/// number, from a random seed.
 fn cases(count: u32) -> proptest::test_runner::Config {
     let config = proptest::test_runner::Config::default();
     match std::env::var_os("PROPTEST_CASES") {
         Some(_) => config,
         None => proptest::test_runner::Config {
             cases: count,
+            rng_seed: proptest::test_runner::RngSeed::Fixed(1),
             ..config
         },
     }

@@ -91,6 +91,9 @@ fn compare(document: &str) -> Result<(), TestCaseError> {
         (Ok(ours), Some(theirs)) => prop_assert_eq!(vec![tree(&ours)], theirs, "{:?}", document),
         (Err(_), None) => {}
         (Err(_), Some(_)) if document.contains("<xml:") || declares_twice(document) => {}
+        // Only the fifth edition allows this character in a name.
+        (Err(error), Some(_))
+            if document.contains('😀') && error.to_string().contains("an invalid name") => {}
         (Ok(_), None) => prop_assert!(false, "we accept, rxml refuses: {document:?}"),
         (Err(error), Some(_)) => {
             prop_assert!(false, "rxml accepts, we refuse: {document:?}: {error}")
