@@ -81,8 +81,8 @@ impl Reports {
         if let Err(error) = stored.await {
             tracing::warn!(reporter = %jid, %error, "failed to store a spam report");
         }
-        let Some(left) = self.count_notification(&jid, settings.report_notifications_per_hour, now)
-        else {
+        let hourly = settings.report_notifications_per_hour;
+        let Some(left) = self.count_notification(&account.jid, hourly, now) else {
             return;
         };
         let Ok(domain) = Jid::new(None, jid.domain(), None) else {

@@ -110,9 +110,12 @@ struct SpamStanding {
     /// The list that blocks the sender: `operator`, a file, or `SERVICE/NODE`.
     list: Option<String>,
     message: String,
+    /// The message, followed by the kind of block.
+    #[serde(default)]
+    summary: String,
 }
 
-display_fields!(SpamStanding: message);
+display_fields!(SpamStanding: summary);
 
 /// An entry of `spam status`.
 #[derive(Serialize, Deserialize)]
@@ -131,7 +134,7 @@ impl fmt::Display for SpamEntry {
         let action = match (self.allowed, self.hard) {
             (true, _) => "allowed",
             (false, true) => "blocked for everyone",
-            (false, false) => "blocked as a stranger",
+            (false, false) => "blocked",
         };
         write!(f, "{}  {action}, added {}", self.jid, self.added)
     }
@@ -195,7 +198,9 @@ async fn change(admin: &Admin, jid: String, edit: Edit) -> Result<SpamChange, Re
         return Err(Refusal::new(Code::NotFound, why));
     }
     let SpamStanding {
-        hard, mut message, ..
+        hard,
+        summary: mut message,
+        ..
     } = standing;
     if !hard && earlier.is_some_and(|entry| entry.hard) {
         message += "; its hard block has ended";
@@ -252,17 +257,20 @@ fn describe(admin: &Admin, jid: &Jid) -> SpamStanding {
                 ""
             };
             let by = list.as_deref().unwrap_or("the operator's list");
-            let kind = if hard {
-                "for everyone (a hard block)"
-            } else {
-                "as a stranger: it still reaches its contacts, users who have written to it, and \
-                 rooms of which it is a member; `spam block --hard` stops that too"
-            };
-            let message = format!("{jid} is blocked{entry} by {by}, {kind}");
+            let message = format!("{jid} is blocked{entry} by {by}");
             (Some(list.unwrap_or_else(|| "operator".to_owned())), message)
         }
     };
+    let kind = match (&list, hard) {
+        (None, _) => "",
+        (Some(_), true) => ", for everyone (a hard block)",
+        (Some(_), false) => {
+            ", as a stranger: it still reaches its contacts, users who have written to it, and rooms \
+             of which it is a member; `spam block --hard` stops that too"
+        }
+    };
     SpamStanding {
+        summary: format!("{message}{kind}"),
         blocked: list.is_some(),
         hard,
         list,

@@ -1,7 +1,15 @@
 //! The ways in which a stanza from another server can reach a user, and what is left of one that
 //! must pass although its sender may not write.
 
-use xmpp_core::{Element, Jid, Kind, Payload, Stanza, StanzaError, Type, ns};
+use xmpp_core::{BareJid, ChildRef, Element, Jid, Kind, Payload, Stanza, StanzaError, Type, ns};
+
+/// Jingle (XEP-0166).
+const JINGLE: &str = "urn:xmpp:jingle:1";
+const INITIATE: &str = "session-initiate";
+/// Explicit Message Encryption (XEP-0380).
+const ENCRYPTION: &str = "urn:xmpp:eme:0";
+/// Multiparty Jingle (XEP-0272).
+const MUJI: &str = "urn:xmpp:jingle:muji:0";
 
 /// The effect that a stanza would have on its recipient. Every stanza has one.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -33,6 +41,12 @@ impl Approach {
             (_, Type::Probe) => Approach::Lookup,
             (_, Type::Get) if is_for_account => Approach::Lookup,
             (_, Type::Set) if is_for_account && changes_harmless_subscription(stanza) => {
+                Approach::Lookup
+            }
+            // A client rejects these unless it has the session.
+            (_, Type::Set)
+                if !is_for_account && jingle_action(stanza).is_some_and(|it| it != INITIATE) =>
+            {
                 Approach::Lookup
             }
             // Other types are stored, whatever their payload.
@@ -115,6 +129,66 @@ pub fn inviter(stanza: &Stanza) -> Option<Jid> {
     }
     let x = stanza.payload.get("x", ns::MUC_USER)?;
     Jid::parse(x.find("invite", ns::MUC_USER)?.attribute("from")?).ok()
+}
+
+/// Returns whether an IQ starts a call or a file transfer.
+pub fn is_call(stanza: &Stanza) -> bool {
+    jingle_action(stanza).is_some_and(|action| action == INITIATE)
+}
+
+/// Returns the room of a group call, in which the participants call each other's real JIDs.
+pub fn room_of_group_call(stanza: &Stanza) -> Option<BareJid> {
+    let jingle = stanza
+        .payload
+        .get("jingle", JINGLE)
+        .filter(|_| is_call(stanza))?;
+    BareJid::parse(jingle.find("muji", MUJI)?.attribute("room")?).ok()
+}
+
+/// Returns whether a message is an empty OMEMO message (XEP-0384 section 5.5.3), which apps send by
+/// themselves.
+pub fn is_key_transport(stanza: &Stanza) -> bool {
+    let is_key = |child: &ChildRef| {
+        matches!(child.ns, ns::OMEMO | ns::OMEMO_LEGACY)
+            && child.element().elements().all(|it| it.name() == "header")
+    };
+    let is_metadata = |child: &ChildRef| matches!(child.ns, ns::HINTS | ns::STANZA_ID | ENCRYPTION);
+    stanza.payload.children().any(|child| is_key(&child))
+        && (stanza.payload.children()).all(|child| is_key(&child) || is_metadata(&child))
+}
+
+/// Returns whether a message has a user's content. Apps send receipts, markers and empty OMEMO
+/// messages by themselves, also to spammers.
+pub fn is_written_by_user(stanza: &Stanza) -> bool {
+    let is_message = stanza.kind == Kind::Message && stanza.type_ != Type::Error;
+    is_message
+        && stanza.payload.children().any(|child| match child.name {
+            "body" | "propose" => true,
+            "encrypted" => child.element().elements().any(|it| it.name() == "payload"),
+            _ => false,
+        })
+}
+
+/// Returns the users whom the owner of a PubSub node subscribes to it (XEP-0060 section 8.8.2).
+pub fn subscribed_by_owner(stanza: &Stanza) -> Vec<Jid> {
+    let request =
+        (stanza.type_ == Type::Set).then(|| stanza.payload.get("pubsub", ns::PUBSUB_OWNER));
+    let lists = request.iter().flatten().flat_map(Element::elements);
+    let subscribed = lists
+        .flat_map(Element::elements)
+        .filter(|it| it.attribute("subscription") == Some("subscribed"));
+    subscribed
+        .filter_map(|it| Jid::parse(it.attribute("jid")?).ok())
+        .collect()
+}
+
+fn jingle_action(stanza: &Stanza) -> Option<String> {
+    let request = stanza
+        .payload
+        .first()
+        .filter(|_| stanza.type_ == Type::Set)?;
+    let jingle = request.is("jingle", JINGLE).then(|| request.element())?;
+    jingle.attribute("action").map(str::to_owned)
 }
 
 /// A subscription to another PubSub node can send its owner a request for approval.

@@ -13,6 +13,7 @@ use meerkat_storage::{AccountNumber, RemoteJidHash, StoreError};
 use serde::{Deserialize, Serialize};
 use xmpp_core::{BareJid, ErrorType, Jid, Kind, Stanza, Type, ns};
 
+use super::approach::{is_call, is_written_by_user};
 use super::requested::{Changes, is_requested};
 use super::{SpamFilter, StoreFailed};
 use crate::pubsub::Request;
@@ -20,8 +21,6 @@ use crate::pubsub::Request;
 /// Reports whether an account has joined or written to a remote JID through a node.
 const HAS_APPROACHED: NodeCommand<Approach, bool> = NodeCommand::new("hasApproached");
 pub(super) const PEER_TIMEOUT: Duration = Duration::from_secs(2);
-/// Jingle (XEP-0166), whose responder sends requests of its own.
-const JINGLE: &str = "urn:xmpp:jingle:1";
 /// The pages of sent messages that are searched for one that the user wrote. It is usually among
 /// the newest.
 const ARCHIVE_PAGES: [usize; 4] = [8, 250, 250, 250];
@@ -45,12 +44,7 @@ impl OnSent for SpamFilter {
         let is_screening = self.guards_strangers() || !self.lists.is_empty();
         if is_screening {
             let is_archive_query = stanza.kind == Kind::Iq && stanza.payload.has_ns(ns::MAM);
-            let is_call = stanza.type_ == Type::Set
-                && stanza
-                    .payload
-                    .attribute_of("jingle", JINGLE, "action")
-                    .is_some_and(|it| it == "session-initiate");
-            if is_written_by_user(stanza) || is_archive_query || is_call {
+            if is_written_by_user(stanza) || is_archive_query || is_call(stanza) {
                 (self.recent).add((from.bare_str(), to.bare_str()), router.now());
             }
             self.await_answer(stanza, from, to, router);
@@ -215,15 +209,4 @@ async fn has_archived_message(
         filter.before = page.iter().map(|message| message.id).min();
     }
     Ok(false)
-}
-
-/// Apps send receipts, markers and empty OMEMO messages by themselves, also to spammers.
-fn is_written_by_user(stanza: &Stanza) -> bool {
-    let is_message = stanza.kind == Kind::Message && stanza.type_ != Type::Error;
-    is_message
-        && stanza.payload.children().any(|child| match child.name {
-            "body" | "propose" => true,
-            "encrypted" => child.element().elements().any(|it| it.name() == "payload"),
-            _ => false,
-        })
 }

@@ -13,6 +13,7 @@ use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::account_cache::reports::Report;
 use meerkat_router::boundary::Boundary;
 use meerkat_router::hooks::{MaybeReady, OnReceived, OnSent, RoutedStanza, Verdict};
+use meerkat_router::session::Session;
 use meerkat_router::{Router, is_normal, retry_later_error};
 use meerkat_services::groups::Groups;
 use meerkat_services::reports::{Reporter, Reports};
@@ -48,16 +49,22 @@ impl OnSent for NewAccounts {
         router: &'a Arc<Router>,
     ) -> MaybeReady<'a, Verdict> {
         let routed = &*routed;
-        let (Some(account), Some(to)) = (&routed.sender_account, &routed.stanza.to) else {
+        let Some(account) = &routed.sender_account else {
             return MaybeReady::Now(Verdict::Pass);
         };
         let limit = self.limit_for(account);
         let Some(limit) = limit.filter(|_| routed.is_subject_to(Boundary::Spam)) else {
             return MaybeReady::Now(Verdict::Pass);
         };
-        let addressee = addressee(routed, to, router);
-        let addressee = addressee.filter(|peer| self.may_be_stranger(account, peer, router));
-        if addressee.is_none() && !may_invite(&routed.stanza, to, router) {
+        let stanza = &routed.stanza;
+        let Some(to) = stanza.to.as_ref().or(stanza.from.as_ref()) else {
+            return MaybeReady::Now(Verdict::Pass);
+        };
+        let subscribers = approach::subscribed_by_owner(stanza);
+        let mut peers = Vec::from_iter(subscribers.iter().map(Jid::to_bare));
+        peers.extend(addressee(routed, to, router));
+        peers.retain(|peer| self.may_be_stranger(account, peer, router));
+        if peers.is_empty() && !may_invite(stanza, to, router) {
             return MaybeReady::Now(Verdict::Pass);
         }
         MaybeReady::later(async move {
@@ -65,7 +72,7 @@ impl OnSent for NewAccounts {
             if !self.is_new(account, router).await.unwrap_or(false) {
                 return Verdict::Pass;
             }
-            let counted = self.count(account, addressee, &routed.stanza, to, limit, router);
+            let counted = self.count(account, peers, stanza, to, limit, router);
             (counted.await).unwrap_or_else(|_| Verdict::Refuse(retry_later_error()))
         })
     }
@@ -81,7 +88,7 @@ impl OnReceived for NewAccounts {
         let routed = &*routed;
         let account = (routed.recipient.as_ref()).filter(|it| self.limit_for(it).is_some());
         let Some((account, author)) =
-            account.and_then(|it| Some((it, author(&routed.stanza, router)?)))
+            account.and_then(|it| Some((it, author(&routed.stanza, &it.jid, router)?)))
         else {
             return MaybeReady::Now(Verdict::Pass);
         };
@@ -167,13 +174,12 @@ impl NewAccounts {
     async fn count(
         &self,
         account: &AccountInfo,
-        addressee: Option<Jid>,
+        mut peers: Vec<Jid>,
         stanza: &Stanza,
         to: &Jid,
         limit: u64,
         router: &Arc<Router>,
     ) -> Result<Verdict, StoreError> {
-        let mut peers = Vec::from_iter(addressee);
         if may_invite(stanza, to, router) {
             let invitees = invitees(stanza, &to.bare(), router).await?;
             peers.extend(invitees.iter().map(Jid::to_bare));
@@ -265,27 +271,25 @@ fn addressee(routed: &RoutedStanza, to: &Jid, router: &Router) -> Option<Jid> {
     }
     let is_remote = !router.is_served(to.domain());
     // Only the session's directed presence tells a remote room from a user.
-    let is_joined = || {
-        let directed = routed.session().map(|it| it.directed()).unwrap_or_default();
-        is_remote && directed.iter().any(|it| it.bare_str() == to.bare_str())
-    };
+    let is_occupant = || is_remote && routed.session().is_some_and(|it| has_joined(it, to));
     let is_contact = match (stanza.kind, stanza.type_) {
         (_, Type::Error) => false,
         // No server delivers this to a user (RFC 6121 section 8.5.2.1.1).
         (_, Type::Groupchat) => to.is_full(),
-        (Kind::Message, _) | (_, Type::Subscribe) => true,
+        (Kind::Message, _) => !approach::is_key_transport(stanza),
+        (_, Type::Subscribe) => true,
         // A call, for example.
         (_, Type::Set) => to.is_full(),
         // Clients send directed presence without text by themselves.
         (Kind::Presence, Type::None | Type::Unavailable) => {
-            let is_join = is_remote && stanza.payload.has("x", ns::MUC);
-            return (stanza.payload.has("status", ns::CLIENT) && !is_join && !is_joined())
+            let is_join = is_remote && to.is_full() && stanza.payload.has("x", ns::MUC);
+            return (stanza.payload.has("status", ns::CLIENT) && !is_join && !is_occupant())
                 .then(|| to.to_bare());
         }
         _ => false,
     };
     is_contact.then(|| {
-        if to.is_full() && is_joined() {
+        if is_occupant() {
             to.clone()
         } else {
             to.to_bare()
@@ -304,7 +308,7 @@ fn may_invite(stanza: &Stanza, to: &Jid, router: &Router) -> bool {
 }
 
 /// Returns the person who has written a message, as [`addressee`] names the recipient of a reply.
-fn author(stanza: &Stanza, router: &Router) -> Option<Jid> {
+fn author(stanza: &Stanza, account: &BareJid, router: &Router) -> Option<Jid> {
     let is_personal = stanza.type_ == Type::Chat || is_normal(stanza.type_);
     let from = (stanza.from.as_ref()).filter(|_| stanza.kind == Kind::Message && is_personal)?;
     let is_local_room = router.has_rooms_at(from.domain());
@@ -312,12 +316,22 @@ fn author(stanza: &Stanza, router: &Router) -> Option<Jid> {
         // A remote room could name anyone as the inviter.
         return approach::inviter(stanza).as_ref().map(Jid::to_bare);
     }
-    let is_occupant = is_local_room || stanza.payload.has("x", ns::MUC_USER);
+    if !approach::is_written_by_user(stanza) {
+        return None;
+    }
+    let sessions = router.local_sessions_of(account);
+    let is_occupant = is_local_room || sessions.iter().any(|it| has_joined(it, from));
     Some(if is_occupant {
         from.clone()
     } else {
         from.to_bare()
     })
+}
+
+/// Returns whether a full JID is in a remote room that the session has joined.
+fn has_joined(session: &Session, occupant: &Jid) -> bool {
+    let is_own_nick = |it: &Jid| it.is_full() && it.bare_str() == occupant.bare_str();
+    occupant.is_full() && session.directed().iter().any(is_own_nick)
 }
 
 /// Returns an account's word and bit in the bitmap.

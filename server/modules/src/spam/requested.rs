@@ -15,6 +15,8 @@ const KEY: &str = "senders";
 /// The oldest sources of an account are dropped beyond these limits.
 const MAX_SOURCES: usize = 1_000;
 const MAX_NAME_BYTES: usize = 128 << 10;
+/// Only this much of a request's ID is stored.
+const MAX_ID_CHARS: usize = 40;
 /// MUC/Sub, with which ejabberd's rooms send their messages to users who have not joined.
 const MUC_SUB: &str = "urn:xmpp:mucsub:0";
 /// Stanza Headers and Internet Metadata (XEP-0131).
@@ -34,11 +36,25 @@ enum Source {
     Membership { jid: BareJid },
 }
 
+/// A stored source.
+#[derive(Serialize, Deserialize)]
+struct Entry {
+    #[serde(flatten)]
+    source: Source,
+    /// The ID of the IQ that has added it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    request: Option<String>,
+}
+
 /// The changes that a stanza makes to an account's sources.
 #[derive(Default)]
 pub struct Changes {
-    added: Vec<Source>,
+    added: Option<Source>,
+    /// The ID of the IQ that asks for `added`.
+    request: Option<String>,
     removed: Vec<Source>,
+    /// The recipient and the ID of a request that has failed.
+    failed: Option<(BareJid, String)>,
 }
 
 impl Changes {
@@ -68,18 +84,18 @@ impl Changes {
             (MUC_SUB, "unsubscribe") => (Source::Registration { jid }, false),
             _ => return None,
         };
-        Some(Changes::of(source, begins))
+        Some(Changes {
+            request: request_id(stanza),
+            ..Changes::of(source, begins)
+        })
     }
 
-    /// Reads the result of a user's request for its subscriptions (XEP-0060 section 5.6), which
-    /// also has those that an earlier release did not store.
-    pub fn of_result(stanza: &Stanza, from: &Jid) -> Option<Changes> {
-        let list = pubsub_action(stanza).filter(|it| it.name() == "subscriptions")?;
-        let subscribed = (list.elements())
-            .filter(|it| it.attribute("subscription") == Some("subscribed"))
-            .filter_map(|it| feed(&from.bare(), it));
+    /// Reads an error, which withdraws the source that the failed request has added.
+    pub fn of_error(stanza: &Stanza, from: &Jid) -> Option<Changes> {
+        let is_failure = stanza.kind == Kind::Iq && stanza.is_error() && from.is_bare();
+        let request = request_id(stanza).filter(|_| is_failure)?;
         Some(Changes {
-            added: subscribed.take(MAX_SOURCES / 2).collect(),
+            failed: Some((from.bare(), request)),
             ..Changes::default()
         })
     }
@@ -103,7 +119,7 @@ impl Changes {
     fn of(source: Source, begins: bool) -> Changes {
         let mut changes = Changes::default();
         if begins {
-            changes.added.push(source);
+            changes.added = Some(source);
         } else {
             changes.removed.push(source);
         }
@@ -112,18 +128,19 @@ impl Changes {
 
     /// Stores the changes. Those that change nothing cost only a read.
     pub async fn store(&self, account: AccountNumber, router: &Router) -> Result<(), StoreError> {
-        let apply = |stored: &mut Option<Vec<Source>>| {
+        let apply = |stored: &mut Option<Vec<Entry>>| {
             let mut sources = stored.take().unwrap_or_default();
-            sources.retain(|source| !self.removed.contains(source));
-            for source in &self.added {
-                if !sources.contains(source) {
-                    sources.push(source.clone());
-                }
+            sources.retain(|entry| !self.removes(entry));
+            if let Some(source) = self.added.clone()
+                && !sources.iter().any(|entry| entry.source == source)
+            {
+                let request = self.request.clone();
+                sources.push(Entry { source, request });
             }
             let mut bytes = 0;
             let newest = sources.iter().rev().take(MAX_SOURCES);
-            let kept = newest.take_while(|source| {
-                bytes += source.name_bytes();
+            let kept = newest.take_while(|entry| {
+                bytes += entry.source.name_bytes();
                 bytes <= MAX_NAME_BYTES
             });
             let dropped = sources.len() - kept.count();
@@ -139,6 +156,13 @@ impl Changes {
         }
         Ok(())
     }
+
+    fn removes(&self, entry: &Entry) -> bool {
+        let has_failed = |(jid, id): &(BareJid, String)| {
+            entry.source.jid() == jid && entry.request.as_ref() == Some(id)
+        };
+        self.removed.contains(&entry.source) || self.failed.as_ref().is_some_and(has_failed)
+    }
 }
 
 /// Returns whether the account has asked for this stanza.
@@ -148,9 +172,9 @@ pub async fn is_requested(
     from: &Jid,
     router: &Router,
 ) -> Result<bool, StoreError> {
-    let sources: Option<Vec<Source>> = collection(account, router).read(KEY).await?;
+    let entries: Option<Vec<Entry>> = collection(account, router).read(KEY).await?;
     let is_sender = |jid: &BareJid| jid.as_str() == from.bare_str();
-    Ok(sources.iter().flatten().any(|source| match source {
+    Ok(entries.iter().flatten().any(|entry| match &entry.source {
         Source::Feed { jid, node } => is_sender(jid) && is_event_of(node, stanza),
         Source::Registration { jid } => is_sender(jid) || jid.as_str() == from.domain(),
         Source::Membership { jid } => is_sender(jid) && stanza.payload.has_ns(FORWARDED_MENTIONS),
@@ -158,12 +182,23 @@ pub async fn is_requested(
 }
 
 impl Source {
+    fn jid(&self) -> &BareJid {
+        let (Source::Feed { jid, .. } | Source::Registration { jid } | Source::Membership { jid }) =
+            self;
+        jid
+    }
+
     fn name_bytes(&self) -> usize {
         match self {
             Source::Feed { jid, node } => jid.as_str().len() + node.len(),
             Source::Registration { jid } | Source::Membership { jid } => jid.as_str().len(),
         }
     }
+}
+
+fn request_id(stanza: &Stanza) -> Option<String> {
+    let id = stanza.id.as_deref()?;
+    Some(id.chars().take(MAX_ID_CHARS).collect())
 }
 
 /// Returns `None` for a subscription that an app makes by itself, and for a name that would

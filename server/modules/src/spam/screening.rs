@@ -60,7 +60,9 @@ impl OnReceived for SpamFilter {
         };
         // Any room may relay the invitation of a listed user.
         let may_invite = || stanza.kind == Kind::Message && stanza.payload.has("x", ns::MUC_USER);
-        if !is_suspect && !may_invite() {
+        // A failed registration would make all users of the domain known.
+        let may_fail_registration = || stanza.is_error() && from.is_domain();
+        if !is_suspect && !may_invite() && !may_fail_registration() {
             return MaybeReady::Now(Verdict::Pass);
         }
         MaybeReady::later(async move {
@@ -168,6 +170,9 @@ impl SpamFilter {
         {
             remember(&changes, to, router).await;
         }
+        if let Some(changes) = Changes::of_error(stanza, from) {
+            remember(&changes, to, router).await;
+        }
         match attempt.approach {
             Approach::Message | Approach::Request => self.decide(attempt, router).await,
             Approach::Lookup if !standing.is_listed() => Ok(Decision::Pass),
@@ -202,12 +207,7 @@ impl SpamFilter {
             && (self.take_awaited(&Awaited::new(to, from, stanza), router)).await;
         Ok(match (is_awaited, standing.is_hard()) {
             (true, true) => Decision::Fail,
-            (true, false) => {
-                if let Some(changes) = Changes::of_result(stanza, from) {
-                    remember(&changes, to, router).await;
-                }
-                Decision::Pass
-            }
+            (true, false) => Decision::Pass,
             (false, false) if self.is_wanted(attempt, router).await? => Decision::Pass,
             // No client gets this error, but it ends a subscription to the account's PEP node.
             _ if stanza.kind == Kind::Message && to.is_bare() => Decision::Strip,
@@ -263,6 +263,11 @@ impl SpamFilter {
             if is_vouched_for {
                 return Ok(Decision::Pass);
             }
+        }
+        if let Some(room) = approach::room_of_group_call(stanza)
+            && self.has_approached(&recipient, &room, router).await
+        {
+            return Ok(Decision::Pass);
         }
         let refuses = self.refuses_strangers();
         if refuses && approach != Approach::Request {
@@ -367,8 +372,7 @@ fn decide_for_service(attempt: Attempt<'_>, is_silent: bool, router: &Router) ->
     }
 }
 
-/// Stores what a room or a service has confirmed. It confirms that again, so a failure must not
-/// delay its stanza.
+/// Stores the answer of a room or a service. A failure must not delay its stanza.
 async fn remember(changes: &Changes, account: &Jid, router: &Router) {
     let stored = async {
         match router.accounts().find(&account.bare()).get().await? {

@@ -16,6 +16,9 @@ const COLLECTION: &str = "new account";
 const KEY: &str = "contacts";
 /// The oldest peers are forgotten beyond this number, and then count as strangers again.
 const MAX_PEERS: usize = 2_000;
+/// Those who write to the account are noted only up to this number of peers. Each costs a write of
+/// the whole record, and their number is not the account's choice.
+const MAX_WRITERS: usize = 250;
 
 /// The record of a self-registered account.
 #[derive(Default, Serialize, Deserialize)]
@@ -101,7 +104,7 @@ impl NewAccount {
         peer: &Jid,
     ) -> Result<(), StoreError> {
         let add = |stored: &mut Option<NewAccount>| {
-            if let Some(record) = stored {
+            if let Some(record) = stored.as_mut().filter(|it| it.peers.len() < MAX_WRITERS) {
                 record.add(record.unknown(std::slice::from_ref(peer)));
             }
         };
