@@ -4,6 +4,8 @@
 //! applied to each request and never stored. It thus covers rooms that are older than the limit and
 //! inherited ones, and clients create their private groups as usual.
 
+use std::collections::BTreeSet;
+
 use meerkat_router::reach::Reachability;
 use meerkat_storage::StoreError;
 use xmpp_core::{BareJid, Jid, Kind, Stanza, StanzaError, Type, ns};
@@ -95,6 +97,25 @@ impl Room {
                 self.remove_sessions(Occupant::clone(&occupant), note);
             }
         }
+    }
+
+    /// Commits the changes that remove the last limited owner of an open room, and makes the room
+    /// members-only. Its occupants were within that owner's reach, and become members.
+    pub(super) async fn close(&mut self, mut changes: MemberChanges) -> Result<(), StanzaError> {
+        let guests = self.occupants.values().map(|occupant| occupant.account());
+        let guests = guests.filter(|it| self.affiliation_of(it) == Affiliation::None);
+        for guest in BTreeSet::from_iter(guests) {
+            let member = self.member_as(&guest, Affiliation::Member);
+            changes.push((guest, member));
+        }
+        let (before, was_logged) = (self.state(), self.is_logged());
+        let mut record = self.record.clone();
+        record.config.members_only = true;
+        record.config_version += 1;
+        self.commit_members(record, changes, PresenceDetails::default())
+            .await?;
+        self.announce_change(before.as_deref(), was_logged);
+        Ok(())
     }
 
     /// Checks a limited owner's new configuration. Another owner's reach would apply to an open room.

@@ -58,6 +58,8 @@ impl Room {
             hats: Vec::new(),
             ..self.member_as(&account, Affiliation::None)
         };
+        // The owner's limit has kept strangers out, and must not end for the others as a side effect.
+        let closes = is_only_owner && !self.record.config.members_only && self.is_limited(&account);
         let mut changes = vec![(account, unaffiliated)];
         if affiliation == Some(Affiliation::None) {
             return self.commit_unannounced(changes).await;
@@ -70,6 +72,9 @@ impl Room {
                 room = %self.jid,
                 "a room has lost its only owner; assign one with `muc setUserAffiliation`"
             );
+        }
+        if closes {
+            return self.close(changes).await;
         }
         self.commit_members(self.record.clone(), changes, PresenceDetails::default())
             .await
