@@ -11,7 +11,12 @@ pub async fn try_all(world: &mut World<'_>, rows: &[StanzaRow]) -> Vec<Crossing>
         if pairs.is_empty() {
             continue;
         }
-        world.prepare(&row.given).await;
+        if !row.given.is_empty() {
+            world.prepare(&row.given).await;
+            let unasked = world.answers().await;
+            let answers = [unasked.clone(), unasked];
+            crossings.extend(world.end_cell(&row.name, "given", &pairs[0], answers).await);
+        }
         for pair in &pairs {
             let mut answers = [String::new(), String::new()];
             for (target, answer) in pair.iter().zip(&mut answers) {

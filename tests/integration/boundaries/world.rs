@@ -201,11 +201,9 @@ impl<'a> World<'a> {
 
     /// Takes steps behind the boundary, and ignores their effects there.
     pub async fn prepare(&mut self, steps: &[Step]) {
-        if !steps.is_empty() {
-            self.take(steps).await;
-            self.arrivals().await;
-            self.data = self.read_data().await;
-        }
+        self.take(steps).await;
+        self.arrivals().await;
+        self.data = self.read_data().await;
     }
 
     /// Returns whether the wanted text reaches Juliet's session or the nurse's phone.
@@ -292,7 +290,7 @@ impl<'a> World<'a> {
     }
 
     /// Returns the stanzas that the actor has received since the last call.
-    async fn answers(&mut self) -> String {
+    pub async fn answers(&mut self) -> String {
         let mut answers = String::new();
         if let Some(session) = self.sessions.get_mut(self.actor.as_str()) {
             let stanzas = session.drain().await.expect("valid XML");

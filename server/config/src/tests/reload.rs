@@ -58,8 +58,8 @@ fn changed_added_and_removed_entries_are_reported() {
     let removed = "{ ip = \"::\", port = 2, tls = \"starttls\", client_certificates = \"off\", \
                 proxy_protocol_from = [], max_connections = \"none\", \
                 connections_per_second = \"none\", backlog = 16_384 }";
-    let added = "{ name = \"localhost\", strict_iq = false, messages = { save = \"unless-delivered\" }, auth = {}, \
-                modules = { mam = {}, muc = {}, muc_light = {}, pubsub = {}, push = {}, upload = {}, proxy = {}, \
+    let added = "{ name = \"localhost\", strict_iq = false, messages = { save = \"unless-delivered\" }, \
+                auth = { jwt = {} }, modules = { mam = {}, muc = {}, muc_light = {}, pubsub = {}, push = {}, upload = {}, proxy = {}, \
                 reach = {} } }";
     assert_eq!(
         changes(old, new),

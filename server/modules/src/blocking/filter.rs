@@ -65,10 +65,6 @@ pub fn inbound(account: &AccountInfo, stanza: &Stanza, router: &Router) -> Verdi
     if is_cancellation(stanza) || is_pubsub_cancellation(stanza) || is_answer_for_server(stanza) {
         return Verdict::Pass;
     }
-    // An offline or missing account drops a headline silently, so an error would reveal the block.
-    if stanza.type_ == Type::Headline {
-        return Verdict::Drop;
-    }
     // A service that relays a message may answer an error by removing the user.
     if is_answerable(stanza) && named_authors(stanza).next().is_none() {
         // The same error as for an offline account without offline storage.

@@ -106,7 +106,7 @@ impl UnsafeCombination {
                 "a JWT with a bare name logs in to every domain that has the same key ({}){}",
                 named(domains),
                 if *is_isolated {
-                    ", although a reach level isolates them"
+                    ", although a reach level isolates those domains"
                 } else {
                     ""
                 }
@@ -149,8 +149,8 @@ impl UnsafeCombination {
     pub fn advice(&self) -> &'static str {
         match self {
             Self::SharedJwtKey { .. } => {
-                "sign full JIDs and set auth.jwt.require_domain = true, or give each domain its own \
-                 auth.jwt.secret in [[domain]]"
+                "sign full JIDs and set auth.jwt.require_domain = true, or give each configured \
+                 domain its own auth.jwt.secret in [[domain]]"
             }
             Self::SharedUsers {
                 backend: AuthBackend::Ldap,
@@ -164,8 +164,8 @@ impl UnsafeCombination {
                 "set modules.register.open = false, and invite new users"
             }
             Self::OpenGroup { .. } => {
-                "replace the group with one from `meerkatctl group create --invited`, or set \
-                 modules.register.open = false"
+                "move the group's accounts to a new one with `meerkatctl group create --invited` and \
+                 `group addMember`, or set modules.register.open = false"
             }
             Self::UnlimitedNewAccounts { .. } => {
                 "set modules.spam.new_account_contacts_per_day, for example to 20"

@@ -100,7 +100,7 @@ def test_backends_that_several_domains_share(start_server, general):
     assert f"the same key ({ADDED});" in warning
     [finding] = doctor(server.ctl_command("--json", "doctor"))
     assert finding.startswith("warning: a JWT with a bare name")
-    assert "although a reach level isolates them" in server.ctl(*ISOLATE, DOMAIN)
+    assert "although a reach level isolates those domains" in server.ctl(*ISOLATE, DOMAIN)
     assert "each user of the ldap backend" in server.ctl(*ISOLATE, OTHER_DOMAIN)
     assert_reported(server, {f"the same key ({DOMAIN}, {ADDED})": "failed", "each user of the ldap backend": "warning"})
 

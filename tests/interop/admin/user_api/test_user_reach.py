@@ -78,6 +78,14 @@ def test_tokens_rooms_push_and_invitations_give_no_way_around_a_level(start_serv
     invitation = {"room": muc_room(server), "recipient": bob.jid}
     assert [server.post("muc/sendDirectInvitation", invitation, caller).status for caller in (token, None)] == [400, 200]
 
+    own, nest = invitation["room"], light_room(server, alice)
+    for command, arguments in (("muc/inviteUser", {"room": own, "sender": alice.jid, "recipient": bob.jid}),
+                               ("muc/setUserAffiliation", {"room": own, "user": bob.jid, "affiliation": "member"}),
+                               ("muc/createInstantRoom", {"room": f"new{own}", "members": [bob.jid]}),
+                               ("muc_light/inviteUser", {"room": nest, "sender": alice.jid, "recipient": bob.jid})):
+        refusal = server.post(command, arguments, token).json
+        assert (refusal["code"], refusal["reason"]) == ("notAllowed", "outOfReach"), command
+
     room = server.call("muc_light/createRoom", mucDomain=f"muclight.{DOMAIN}", owner=alice.jid, members=[bob.jid])
     for batch in (room, server.call("muc_light/addMembers", room=room["jid"], users=[bob.jid])):
         assert batch["results"][0]["message"] == "out of the room's reach"

@@ -372,6 +372,9 @@ async fn create(admin: &Admin, arguments: CreateGroup) -> Result<GroupChange, Re
         group.room = Some(room);
     }
     groups.create(&domain, &name, &group).await?;
+    if group.invited {
+        message += "; add existing accounts with `group addMember`";
+    }
     Ok(GroupChange::new(message))
 }
 

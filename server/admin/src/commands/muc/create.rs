@@ -117,10 +117,8 @@ pub(super) async fn create(admin: &Admin, arguments: CreateRoom) -> Result<Creat
         .chain(members.iter().cloned())
         .collect();
     let requests = setup_requests(&room, owner.as_ref(), &members, arguments)?;
-    let from = room.jid.jid();
     for request in &requests {
-        let reach = admin.check_stanza_reach(&from, &from, request).await;
-        reach.map_err(Refusal::from_service)?;
+        room.check_reach(&room.jid.jid(), request).await?;
     }
     provision(admin, &members).await?;
     let creator = owner.as_ref().unwrap_or(&room.jid);

@@ -130,9 +130,11 @@ impl Target<'_> {
             }
             (Poster::Operator(from), None) => {
                 let sender = SendAs::RoomOwner(&self.jid, &from, key);
-                return match outgoing::send_message(admin, message, sender).await {
+                return match outgoing::send_message(admin, message.clone(), sender).await {
                     Ok(stanza_id) => Ok(stanza_id),
-                    Err(rejection) => Err(self.explain(rejection.into()).await),
+                    Err(rejection) => Err(self
+                        .explain_request(&from, &message, rejection.into())
+                        .await),
                 };
             }
         };

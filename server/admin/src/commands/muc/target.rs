@@ -8,7 +8,7 @@ use xmpp_core::{BareJid, Condition, Element, Jid, Stanza, StanzaError, Type, ns}
 use super::{RoomChange, RoomUserEntry};
 use crate::commands::shared::{as_user, outgoing};
 use crate::commands::stanza;
-use crate::{Admin, Code, Refusal, Subject};
+use crate::{Admin, Code, Refusal, RefusalReason, Subject};
 
 /// A MUC or MUC Light room whose JID has been validated.
 pub struct Target<'a> {
@@ -86,9 +86,36 @@ impl Target<'_> {
         }
         let from = from.unwrap_or_else(|| self.jid.jid());
         let stanza = stanza::validated(&stanza, self.admin)?;
-        match outgoing::command_room(self.admin, &self.jid, from, stanza).await {
+        match outgoing::command_room(self.admin, &self.jid, from.clone(), stanza.clone()).await {
             Ok(reply) => Ok(reply),
-            Err(error) => Err(self.explain(error).await),
+            Err(error) => Err(self.explain_request(&from, &stanza, error).await),
+        }
+    }
+
+    /// Fails if a request would add or invite a user who is out of the caller's reach.
+    pub(super) async fn check_reach(&self, from: &Jid, request: &Stanza) -> Result<(), Refusal> {
+        let room = self.jid.jid();
+        let Err(error) = self.admin.check_stanza_reach(from, &room, request).await else {
+            return Ok(());
+        };
+        let refusal = Refusal::from_service(error);
+        if refusal.is_temporary() {
+            return Err(refusal);
+        }
+        let refusal = Refusal::new(Code::NotAllowed, refusal.message).about(Subject::Account);
+        Err(refusal.because(RefusalReason::OutOfReach))
+    }
+
+    /// Like [`Target::explain`], for a request that the caller's reach may have stopped.
+    pub(super) async fn explain_request(
+        &self,
+        from: &Jid,
+        request: &Stanza,
+        error: StanzaError,
+    ) -> Refusal {
+        match self.check_reach(from, request).await {
+            Ok(()) => self.explain(error).await,
+            Err(refusal) => refusal,
         }
     }
 
@@ -103,6 +130,12 @@ impl Target<'_> {
 
     /// Like [`Target::explain_to_user`], for a routed stanza, which may not have reached the room.
     pub(super) async fn explain_rejection(&self, stanza: &Stanza, error: StanzaError) -> Refusal {
+        if let Some(from) = &stanza.from
+            && self.admin.may_see(&self.jid.jid())
+            && let Err(refusal) = self.check_reach(from, stanza).await
+        {
+            return refusal;
+        }
         let reason = outgoing::find_reason(self.admin, stanza, &error).await;
         self.explain_to_user(error).await.because(reason)
     }
