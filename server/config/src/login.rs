@@ -64,10 +64,7 @@ impl Config {
     /// Returns the rules for the JWTs of a domain. A key of its own replaces both general keys.
     pub fn jwt(&self, domain: &str) -> JwtSettings {
         let mut settings = self.auth.jwt.clone();
-        let Some(own) = self.domain.iter().find(|own| own.name.as_str() == domain) else {
-            return settings;
-        };
-        let own = own.auth.jwt.clone();
+        let own = self.domain(domain).auth.jwt;
         if own.has_key() {
             (settings.jwks_url, settings.secret) = (own.jwks_url, own.secret);
         }

@@ -131,6 +131,21 @@ impl Router {
         })
     }
 
+    /// Returns whether an account is [more limited](Router::is_more_limited) than a room or a
+    /// service, and its level excludes `user`.
+    pub async fn limit_excludes(
+        &self,
+        account: &Jid,
+        service: &Jid,
+        user: &Jid,
+    ) -> Result<bool, StoreError> {
+        Ok(self.is_more_limited(account, service)
+            && matches!(
+                self.reachability(account, user).await?,
+                Reachability::SenderLimited(_)
+            ))
+    }
+
     /// Like [`Router::reachability`], but fails with the error for the sender.
     pub async fn check_reach(&self, from: &Jid, to: &Jid) -> Result<(), StanzaError> {
         match self.reachability(from, to).await {

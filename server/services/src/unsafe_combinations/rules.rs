@@ -158,11 +158,6 @@ impl Server<'_> {
 
     /// Returns the strictest level that applies to every account of a domain.
     fn level(&self, domain: &str) -> ReachLevel {
-        let own = self
-            .config
-            .domain
-            .iter()
-            .find(|own| own.name.as_str() == domain);
         let groups = self
             .groups
             .get(domain)
@@ -172,7 +167,7 @@ impl Server<'_> {
             .filter(|group| group.everyone)
             .filter_map(|group| group.reach);
         of_groups
-            .chain(own.and_then(|own| own.modules.reach.level))
+            .chain(self.config.domain(domain).modules.reach.level)
             .chain([self.config.modules.reach.level])
             .max_by_key(|level| strictness(*level))
             .unwrap_or(ReachLevel::All)

@@ -121,8 +121,7 @@ pub(crate) async fn details(admin: &Admin, user: String) -> Result<AccountDetail
 
 fn limits(admin: &Admin, account: &Account) -> Vec<AccountLimit> {
     let (config, domain) = (admin.node.config(), account.jid.domain());
-    let own = config.domain.iter().find(|it| it.name.as_str() == domain);
-    let own = own.and_then(|it| it.modules.reach.level);
+    let own = config.domain(domain).modules.reach.level;
     let general = config.modules.reach.level;
     let configured = [Some(general), own.filter(|own| *own != general)].map(|level| (level, None));
     let groups = admin.node.groups.cached(domain).unwrap_or_default();

@@ -6,7 +6,6 @@
 
 use std::collections::BTreeSet;
 
-use meerkat_router::reach::Reachability;
 use meerkat_storage::StoreError;
 use xmpp_core::{BareJid, Jid, Kind, Stanza, StanzaError, Type, ns};
 
@@ -34,12 +33,9 @@ impl Room {
         }
         let owners = self.with_affiliation(Affiliation::Owner).take(MAX_OWNERS);
         let owners = Vec::from_iter(owners.map(|(owner, _)| owner.jid()));
+        let (room, user) = (self.jid.jid(), user.jid());
         for owner in &owners {
-            if !self.is_limited(&owner.bare()) {
-                return Ok(false);
-            }
-            let reachability = self.router.reachability(owner, &user.jid()).await?;
-            if !matches!(reachability, Reachability::SenderLimited(_)) {
+            if !self.router.limit_excludes(owner, &room, &user).await? {
                 return Ok(false);
             }
         }
@@ -48,13 +44,11 @@ impl Room {
 
     /// Returns the admins and owners whose level excludes the user.
     pub(super) async fn admins_excluding(&self, user: &Jid) -> Result<Vec<BareJid>, StanzaError> {
-        let is_limited_admin = |(jid, member): &(&BareJid, &Member)| {
-            member.affiliation >= Affiliation::Admin && self.is_limited(jid)
-        };
-        let mut excluding = Vec::new();
-        for (admin, _) in Vec::from_iter(self.members.iter().filter(is_limited_admin)) {
-            let reachability = self.router.reachability(&admin.jid(), user).await;
-            if let Reachability::SenderLimited(_) = reachability.map_err(store_unavailable)? {
+        let is_admin = |(_, member): &(&BareJid, &Member)| member.affiliation >= Affiliation::Admin;
+        let (room, mut excluding) = (self.jid.jid(), Vec::new());
+        for (admin, _) in Vec::from_iter(self.members.iter().filter(is_admin)) {
+            let excludes = self.router.limit_excludes(&admin.jid(), &room, user).await;
+            if excludes.map_err(store_unavailable)? {
                 excluding.push(admin.clone());
             }
         }

@@ -6,7 +6,6 @@ use std::sync::Arc;
 use meerkat_base::random::random_id;
 use meerkat_base::time::Millis;
 use meerkat_router::hooks::IqResult;
-use meerkat_router::reach::Reachability;
 use meerkat_router::{retry_later_error, too_large_error};
 use meerkat_storage::StoreError;
 use meerkat_storage::pubsub::{ItemFilter, NodeChange, PubsubItem};
@@ -101,10 +100,9 @@ impl Request {
         let mut accounts = Vec::from_iter(owners.map(|(owner, _)| owner.jid()));
         accounts.extend(creator.and_then(|creator| Jid::parse(creator).ok()));
         let service = self.service.jid();
-        accounts.retain(|account| self.router.is_more_limited(account, &service));
         for account in &accounts {
-            let reachability = self.router.reachability(account, &self.from).await?;
-            if matches!(reachability, Reachability::SenderLimited(_)) {
+            let excludes = self.router.limit_excludes(account, &service, &self.from);
+            if excludes.await? {
                 return Ok(true);
             }
         }
