@@ -1,5 +1,6 @@
 // Operates Chromium for support/browser.py. Each line of input is a call, and each line of output its result.
 import { createInterface } from "node:readline";
+import axe from "axe-core";
 import puppeteer from "puppeteer-core";
 
 const TIMEOUT_MS = 30_000;
@@ -52,6 +53,11 @@ const METHODS = {
   waitFor: (expression) => page.waitForFunction(expression, { polling: 20 }).then(() => null),
   setOffline: (isOffline) => page.setOfflineMode(isOffline),
   screenshot: (path, fullPage) => page.screenshot({ path, fullPage }).then(() => null),
+  async violations() {
+    await page.evaluate(axe.source);
+    const { violations } = await page.evaluate(() => window.axe.run({ preload: false }));
+    return violations.flatMap(({ id, nodes }) => nodes.map(({ html, failureSummary }) => `${id}: ${html} ${failureSummary}`));
+  },
   takeProblems: () => problems.splice(0),
 };
 

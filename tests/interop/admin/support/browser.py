@@ -74,6 +74,10 @@ class Browser:
     def evaluate(self, expression):
         return self.run("evaluate", expression)
 
+    def violations(self):
+        """Returns what axe-core finds on the page, as it is now."""
+        return self.run("violations")
+
     def problems(self):
         """Returns the exceptions, policy violations and failed requests since the last call."""
         return self.run("takeProblems")
