@@ -16,6 +16,7 @@ pub mod percent;
 pub mod random;
 pub mod rate_limit;
 pub mod refresh;
+pub mod size;
 pub mod string_enum;
 pub mod task;
 #[doc(hidden)]

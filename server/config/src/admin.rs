@@ -5,8 +5,14 @@ use std::net::IpAddr;
 use crate::{Domain, HttpListener, HttpTls, Limit, Network, Secret, Tables, words};
 
 settings! {
-    /// The admin API.
+    /// Administration in a browser, alerts, and the admin API.
     pub struct AdminSettings {
+        /// Let `general.admins` sign in with their chat accounts at /admin/ on the HTTP listeners,
+        /// and manage people, invitations, groups and reports.
+        now site: bool = false;
+        /// Send `general.admins` a chat message when a check of `meerkatctl doctor` begins to fail,
+        /// and when it passes again.
+        now alerts: bool = false;
         /// Callers that authenticate with a name and a password (HTTP Basic), as backends written
         /// for MongooseIM do. New backends should use `meerkatctl token create` instead.
         now users: Tables<AdminUser> = Tables::default();

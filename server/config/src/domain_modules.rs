@@ -46,6 +46,8 @@ settings! {
         /// The local accounts, or whole served domains, that may create rooms here besides
         /// `general.admins`. Overrides `modules.muc.creators`.
         now creators: Option<Vec<BareJid>> = None, like "[\"juliet@example.com\"]";
+        /// Overrides `modules.muc.retention_days`.
+        now retention_days: Option<Limit> = None, in 1..=36_500, like "30";
     }
 }
 

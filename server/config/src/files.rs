@@ -10,10 +10,11 @@ use crate::read::join;
 use crate::schema::{Section, SettingView};
 
 /// Paths that the server creates.
-const CREATED: [&str; 4] = [
+const CREATED: [&str; 5] = [
     "general.data_dir",
     "storage.sqlite.path",
     "storage.disk.path",
+    "storage.backup.path",
     "modules.mam.cold.path",
 ];
 

@@ -12,6 +12,7 @@ This page lists every configuration key. It is generated from the code, as is [c
 [Configuration basics](../configure/basics.md) explains where the file is, and how to set a key with an environment variable.
 
 The column \"Applied\" shows when a change takes effect: on `reload`, for `new connections` after a reload, or on `restart`.
+A size is a number of bytes, or a string with a unit: `\"500 MB\"` (powers of 1,000) or `\"10 GiB\"` (powers of 1,024).
 ";
 
 const TABLE_HEAD: &str =
@@ -58,6 +59,9 @@ fn row(key: &Key, setting: &dyn Setting) -> Option<String> {
         return None;
     };
     let mut type_name = setting.type_name();
+    if key.is_size() {
+        type_name = type_name.replace("an integer", "a size");
+    }
     if let Some(range) = &key.range {
         type_name += &format!(
             " ({} to {})",

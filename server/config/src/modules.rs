@@ -4,8 +4,8 @@ use xmpp_core::BareJid;
 
 use crate::{
     Bosh, ColdArchive, Devices, ExternalServices, Filter, HostedService, Inbox, Invites, Limit,
-    Muc, MucLight, Network, Pep, Proxy, Pubsub, Push, Reach, ServiceDomain, Spam, Turn, Uri,
-    UrlPath, WebClient, Websocket, words,
+    Muc, MucLight, NamePatterns, Network, Pep, Proxy, Pubsub, Push, Reach, ServiceDomain, Spam,
+    Turn, Uri, UrlPath, WebClient, Websocket, words,
 };
 
 settings! {
@@ -122,6 +122,10 @@ settings! {
         /// Further names that users can register only with such an invitation, such as "abuse" (on
         /// all domains) or "support@example.com".
         now reserved_names: Vec<String> = vec![];
+        /// Regular expressions that each name that a user registers must match, such as
+        /// "^[a-z0-9.]{3,}$". A name must not match one that begins with "!", such as "!admin".
+        /// Names are in lower case.
+        now name_patterns: NamePatterns = NamePatterns::default();
         /// The time for which the name of a deleted account is reserved in the same way. Only a
         /// hash of the name is stored.
         now keep_deleted_days: u32 = 0, in 0..=36_500;

@@ -2,7 +2,7 @@
 
 use xmpp_core::BareJid;
 
-use crate::{Config, General, HostedService, Limit, ServiceDomain, words};
+use crate::{Config, General, HostedService, Limit, NamePatterns, ServiceDomain, words};
 
 settings! {
     /// Multi-User Chat (MUC, XEP-0045).
@@ -17,6 +17,9 @@ settings! {
         now name: String = "Rooms".to_owned();
         /// Archive the messages of new rooms. Requires `modules.mam`.
         now archive: bool = true;
+        /// The retention period of the archived messages of MUC and MUC Light rooms, or "none" to
+        /// keep them forever. Default: the domain's `modules.mam.retention_days`.
+        now retention_days: Option<Limit> = None, in 1..=36_500, like "30";
         /// Make new rooms persistent, so that they remain after the last occupant leaves. A room
         /// that becomes members-only also becomes persistent, unless the same configuration form
         /// sets `persistentroom`.
@@ -50,6 +53,9 @@ settings! {
         /// The local accounts that may create rooms: "everybody" or "admins" (`general.admins`).
         /// This key does not apply to MUC Light.
         now creators: Creators = Creators::Everybody;
+        /// Regular expressions for the localparts of the MUC and MUC Light rooms that users create,
+        /// as in `modules.register.name_patterns`.
+        now name_patterns: NamePatterns = NamePatterns::default();
         /// Let users create and destroy MUC and MUC Light rooms, add members, and change who may
         /// enter. If off, only admin commands can, and a room remains after its last member has
         /// left.

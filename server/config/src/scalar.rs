@@ -4,6 +4,7 @@ use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
 use std::str::FromStr;
 
+use meerkat_base::size;
 use xmpp_core::BareJid;
 
 use crate::cluster::{HostPort, NodeName, Seed};
@@ -11,6 +12,7 @@ use crate::component::DelegatedNamespace;
 use crate::error::ConfigErrorKind;
 use crate::events::{Broker, TopicName};
 use crate::limits::MemoryBudget;
+use crate::name_patterns::{NamePattern, NamePatterns};
 use crate::read::ConfigReader;
 use crate::s2s::DomainPattern;
 use crate::schema::{Key, Setting, SettingView, Toml};
@@ -171,6 +173,14 @@ fn number(node: &Node, key: &Key, max: u64, path: &str, reader: &mut ConfigReade
     let range = key.range.clone().unwrap_or(0..=max);
     let found = match &node.content {
         Content::Integer(number) => number.and_then(|number| u64::try_from(number).ok()),
+        Content::String(text) | Content::Text(text) if key.is_size() => {
+            let Ok(bytes) = size::parse(text) else {
+                let wanted = size::FORMAT;
+                reader.report(node, path, ConfigErrorKind::Malformed { wanted });
+                return None;
+            };
+            Some(bytes)
+        }
         Content::Text(text) => match text.replace('_', "").parse::<i128>() {
             Ok(number) => u64::try_from(number).ok(),
             Err(_) => {
@@ -187,7 +197,7 @@ fn number(node: &Node, key: &Key, max: u64, path: &str, reader: &mut ConfigReade
     if found.is_none() {
         let written = match &node.content {
             Content::Integer(Some(number)) => number.to_string(),
-            Content::Text(text) => text.clone(),
+            Content::String(text) | Content::Text(text) => text.clone(),
             _ => "more than 64 bits".into(),
         };
         reader.report(
@@ -236,7 +246,7 @@ impl Scalar for Limit {
     fn from_node(node: &Node, key: &Key, path: &str, reader: &mut ConfigReader) -> Option<Self> {
         match &node.content {
             Content::String(text) | Content::Text(text) if text == "none" => Some(Limit::None),
-            Content::String(_) => {
+            Content::String(_) if !key.is_size() => {
                 let wanted = "an integer without quotes or a unit, or \"none\"";
                 reader.report(node, path, ConfigErrorKind::Malformed { wanted });
                 None
@@ -263,8 +273,9 @@ impl Scalar for MemoryBudget {
             Content::String(text) | Content::Text(text) if text == "none" => {
                 Some(MemoryBudget::None)
             }
-            Content::String(_) => {
-                reader.wrong_type(node, path, "\"auto\", \"none\" or a number of bytes");
+            Content::String(text) if size::parse(text).is_err() => {
+                let wanted = "\"auto\", \"none\", or a size such as \"2 GiB\"";
+                reader.report(node, path, ConfigErrorKind::Malformed { wanted });
                 None
             }
             _ => number(node, key, i64::MAX as u64, path, reader).map(MemoryBudget::Bytes),
@@ -277,6 +288,20 @@ impl Scalar for MemoryBudget {
             MemoryBudget::None => quoted("none"),
             MemoryBudget::Bytes(bytes) => grouped(*bytes),
         })
+    }
+}
+
+impl Scalar for NamePatterns {
+    fn type_name() -> String {
+        "a list of regular expressions".to_owned()
+    }
+
+    fn from_node(node: &Node, key: &Key, path: &str, reader: &mut ConfigReader) -> Option<Self> {
+        Vec::from_node(node, key, path, reader).map(NamePatterns)
+    }
+
+    fn to_toml(&self) -> Option<String> {
+        self.0.to_toml()
     }
 }
 
@@ -448,6 +473,7 @@ from_text! {
     Domain: "a domain name",
     ServiceDomain: "a domain name, or a pattern such as \"muc.@HOST@\"",
     UrlPath: "a URL path (letters, digits, '/', '.', '_', '-', '~'), such as \"/xmpp\"",
+    NamePattern: "a regular expression without look-around, backreferences or Unicode classes",
     BareJid: "a bare JID, such as \"juliet@example.com\"",
     DomainPattern: "a domain name, or \"*.\" followed by a domain name",
     DelegatedNamespace: "a namespace, optionally followed by attribute names",

@@ -24,6 +24,13 @@ pub(crate) struct Key {
     pub example: Option<&'static str>,
 }
 
+impl Key {
+    /// Returns whether the key's number counts bytes, and so accepts a unit.
+    pub fn is_size(&self) -> bool {
+        self.name.split('_').any(|word| word == "bytes")
+    }
+}
+
 /// The point at which a changed setting takes effect.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Applies {

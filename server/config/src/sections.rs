@@ -21,7 +21,8 @@ settings! {
         section listen: Listen = Listen::default();
         /// Client authentication.
         section auth: Auth = Auth::default();
-        /// The admin API. See docs/integrate/http-api.md.
+        /// Administration in a browser (docs/operate/everyday.md), and the admin API
+        /// (docs/integrate/http-api.md).
         section admin: AdminSettings = AdminSettings::default();
         /// Resource limits.
         section limits: Limits = Limits::default();
@@ -127,6 +128,13 @@ impl Config {
             .unwrap_or(self.modules.mam.retention_days)
     }
 
+    /// Returns the archive retention period for rooms of this domain.
+    pub fn room_retention_days(&self, domain: &str) -> Limit {
+        (self.domain(domain).modules.muc.retention_days)
+            .or(self.modules.muc.retention_days)
+            .unwrap_or_else(|| self.retention_days(domain))
+    }
+
     /// Whether SCRAM downgrade protection (XEP-0474) is enabled for this domain.
     pub fn downgrade_protection(&self, domain: &str) -> bool {
         self.domain(domain)
@@ -172,6 +180,9 @@ settings! {
         /// Log levels for individual targets, such as "meerkat_transport::c2s=debug". They override
         /// `log_level`. Libraries log only warnings and errors unless they are listed here.
         now log_filters: Vec<LogFilter> = vec![];
+        /// Log the IP addresses of clients. If false, the log shows logins without them, and tools
+        /// such as fail2ban cannot use it.
+        now log_addresses: bool = true;
         /// The log format: "text", or "json" for one object per line.
         restart log_format: LogFormat = LogFormat::Text;
         /// The time that the server has at shutdown to close its streams and flush pending writes.

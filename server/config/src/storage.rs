@@ -28,6 +28,8 @@ settings! {
         now finish_upgrade_hours: Limit = Limit::AtMost(24), in 1..=8_760;
         /// SQLite, the embedded database.
         section sqlite: Sqlite = Sqlite::default();
+        /// Daily backups of the SQLite database and its files. See docs/operate/backup.md.
+        section backup: BackupSettings = BackupSettings::default();
         /// PostgreSQL, which several nodes can share.
         section postgres: Postgres = Postgres::default();
         /// An optional Redis server or cluster that nodes share. With PostgreSQL it caches the
@@ -170,6 +172,16 @@ settings! {
         /// Allow creating the database on a network file system (NFS, SMB, FUSE). If two servers
         /// write to the same file there, they corrupt it.
         restart network_disk: bool = false;
+    }
+}
+
+settings! {
+    /// Daily backups of the SQLite database and its files.
+    pub struct BackupSettings {
+        /// The directory in which the server creates a backup every day. If unset, it creates none.
+        now path: Option<PathBuf> = None, like "\"/var/backups/meerkat/daily\"";
+        /// The number of daily backups to keep.
+        now keep: u32 = 7, in 1..=3_650;
     }
 }
 

@@ -6,6 +6,7 @@ mod names;
 mod reference;
 mod reload;
 mod secrets;
+mod values;
 
 use std::ffi::OsString;
 use std::path::Path;
