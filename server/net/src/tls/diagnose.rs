@@ -10,7 +10,7 @@ use meerkat_config::Domain;
 use rustls::RootCertStore;
 use rustls::client::{verify_server_cert_signed_by_trust_anchor, verify_server_name};
 use rustls::crypto::{CryptoProvider, aws_lc_rs};
-use rustls::pki_types::{ServerName, UnixTime};
+use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::server::ParsedCertificate;
 
 use super::certificate::{Certificate, PairFiles};
@@ -182,21 +182,18 @@ fn names(host: &Domain, certificates: &[Certificate]) -> Finding {
     }
 }
 
-/// Checks the name as clients do. [`Certificate::covers`] only selects a certificate, and is more
-/// lenient.
 fn is_valid_for(certificate: &Certificate, host: &Domain) -> bool {
+    (certificate.certified.cert.first()).is_some_and(|der| names_domain(der, host))
+}
+
+/// Checks the name as clients do. `Certificate::covers` only selects a certificate, and is more
+/// lenient.
+pub fn names_domain(certificate: &CertificateDer<'_>, host: &Domain) -> bool {
     let Ok(name) = ServerName::try_from(ascii(host.as_str()).into_owned()) else {
         return false;
     };
-    let Some(parsed) = certificate
-        .certified
-        .cert
-        .first()
-        .and_then(|der| ParsedCertificate::try_from(der).ok())
-    else {
-        return false;
-    };
-    verify_server_name(&parsed, &name).is_ok()
+    ParsedCertificate::try_from(certificate)
+        .is_ok_and(|parsed| verify_server_name(&parsed, &name).is_ok())
 }
 
 /// Checks that the chain leads to a CA that this machine trusts, as an indication of what clients

@@ -49,7 +49,7 @@ pub use clients::{
 };
 pub use connect::connect;
 pub use diagnose::{
-    diagnose_certificates, diagnose_federation_cas, system_certificates, system_roots,
+    diagnose_certificates, diagnose_federation_cas, names_domain, system_certificates, system_roots,
 };
 pub use error::{AcceptError, CaFileError, CertificateError, CertificateErrorKind};
 pub use rustls::pki_types::{CertificateDer, UnixTime};
