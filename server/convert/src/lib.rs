@@ -2,11 +2,13 @@
 //!
 //! Each syntax is parsed into one kind of tree, whose nodes record whether they were read. The
 //! module of a server maps its tree to a draft of our settings. Afterwards every unread node is
-//! reported, so a key cannot be dropped silently.
+//! reported, so a key cannot be dropped silently. `defaults` covers what no key of the source
+//! mentions.
 
 #![warn(missing_docs)]
 
 mod access;
+mod defaults;
 mod draft;
 mod ejabberd;
 mod environment;
@@ -46,7 +48,12 @@ pub struct Options {
     pub environment: Environment,
     /// Bind the metrics, which have no authentication, to loopback.
     pub local_metrics: bool,
+    /// The check of the result, whose warnings become notes that need action.
+    pub check: Option<Check>,
 }
+
+/// Returns the warnings about a valid configuration, each as "KEY: PROBLEM".
+pub type Check = fn(&meerkat_config::Config) -> Vec<String>;
 
 /// A converted configuration.
 #[derive(Debug)]
@@ -109,7 +116,7 @@ impl Format {
         };
         let mut draft = convert(text, file, &options.environment)?;
         draft.place_metrics(options.local_metrics);
-        draft.finish(self, file)
+        draft.finish(self, file, options.check)
     }
 }
 

@@ -88,6 +88,7 @@ fn convert(
     let mut options = Options {
         environment: Environment::of_process(),
         local_metrics: !meerkat_installation::container::is_inside(),
+        check: Some(meerkat_installation::config_warnings::warnings),
     };
     if let Some(env_file) = env_file {
         options.environment.read(env_file)?;

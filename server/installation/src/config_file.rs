@@ -29,6 +29,8 @@ pub fn load_with_notes(
             let options = Options {
                 environment: Environment::of_process(),
                 local_metrics: false,
+                // `meerkat --check` does this after it has applied the environment.
+                check: None,
             };
             let conversion = format
                 .convert(&text, file, &options)

@@ -2,6 +2,7 @@
 //! programs use it, whether or not the server runs.
 
 pub mod config_file;
+pub mod config_warnings;
 pub mod container;
 pub mod data_lock;
 pub mod file_modes;

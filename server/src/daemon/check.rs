@@ -5,6 +5,7 @@ use std::path::Path;
 
 use meerkat_config::{Change, Config};
 use meerkat_convert::Note;
+use meerkat_installation::config_warnings;
 use meerkat_node::unsafe_combinations;
 
 /// Prints the changed settings on a terminal. Otherwise prints every key as TOML, with the warnings
@@ -16,10 +17,7 @@ pub fn report(
     file: Option<&Path>,
     data_dir: &Path,
 ) -> io::Result<()> {
-    let mut warnings: Vec<String> = meerkat_config::unreadable_files(config)
-        .iter()
-        .map(ToString::to_string)
-        .collect();
+    let mut warnings = config_warnings::warnings(config);
     warnings.extend(conversion_notes.iter().map(ToString::to_string));
     warnings.extend(
         config

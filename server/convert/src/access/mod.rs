@@ -1,10 +1,12 @@
 //! The access rules of MongooseIM and ejabberd, reduced to the cases that Meerkat can express.
 
 mod network;
+mod patterns;
 mod registration;
 
 use self::network::Network;
 pub use self::network::{intersect_networks, is_loopback};
+pub use self::patterns::{Pattern, Unit};
 use crate::draft::Draft;
 use crate::files::is_match;
 use crate::note::Label;
@@ -21,6 +23,10 @@ pub enum Audience {
     User(String),
     /// A domain, or its subdomains as `*.DOMAIN`.
     Domain(String),
+    /// The local accounts whose names match, on one domain or on all.
+    Names(Pattern, Option<String>),
+    /// A denied audience that has no account of this server.
+    Remote(Box<Audience>),
     /// Any other subset.
     Selected,
     Nobody,
@@ -29,6 +35,18 @@ pub enum Audience {
 impl Audience {
     pub fn of_network(network: &str) -> Audience {
         Network::parse(network).map_or(Audience::Selected, Audience::Network)
+    }
+
+    fn is_refused_server(&self, draft: &Draft) -> bool {
+        let Audience::Remote(denied) = self else {
+            return false;
+        };
+        match &**denied {
+            Audience::Domain(name) | Audience::User(name) => {
+                draft.refuses_server(name.rsplit('@').next().unwrap_or(name))
+            }
+            _ => false,
+        }
     }
 
     pub fn includes_local(&self) -> bool {
@@ -55,6 +73,8 @@ impl<'a> Rule<'a> {
                 *audience = Audience::Local;
                 is_own
             }
+            Audience::Names(_, Some(own)) => own.to_lowercase() == domain,
+            Audience::Remote(_) => false,
             _ => true,
         });
         self
@@ -63,7 +83,7 @@ impl<'a> Rule<'a> {
     /// Returns the entities that the rule allows.
     pub fn allowed(&self) -> Audience {
         let mut allowed = Audience::Nobody;
-        let mut has_denial = false;
+        let (mut has_denial, mut denies_remote) = (false, false);
         for (audience, value) in &self.clauses {
             let is_any_address = matches!(audience, Audience::Network(network) if network.is_all());
             match (
@@ -76,7 +96,11 @@ impl<'a> Rule<'a> {
             ) {
                 (Audience::Nobody, _) => {}
                 (Audience::Everyone, false) => break,
+                (Audience::Remote(_), _) => denies_remote = true,
                 (_, false) => has_denial = true,
+                (Audience::Everyone, true) if !has_denial && denies_remote => {
+                    return Audience::Local;
+                }
                 (Audience::Everyone, true) if !has_denial => return Audience::Everyone,
                 (_, true) if allowed == Audience::Local => {}
                 (Audience::Local, true) if !has_denial => allowed = Audience::Local,
@@ -124,7 +148,7 @@ impl<'a> Rule<'a> {
         let mut names = Vec::new();
         for (audience, value) in &self.clauses {
             match (audience, allows(value)) {
-                (Audience::Nobody, _) => {}
+                (Audience::Nobody | Audience::Remote(_), _) => {}
                 (Audience::Everyone, false) => break,
                 (Audience::User(jid), true) if jid.contains('@') => names.push(jid.as_str()),
                 (Audience::Domain(domain), true) if !domain.contains('*') => names.push(domain),
@@ -144,7 +168,7 @@ impl<'a> Rule<'a> {
                     denied.extend((!exempt.contains(&jid.to_lowercase())).then_some(jid.as_str()))
                 }
                 (_, true) if audience.includes_local() => return Some(denied),
-                (Audience::Nobody, _) | (_, true) => {}
+                (Audience::Nobody | Audience::Remote(_), _) | (_, true) => {}
                 (_, false) => return None,
             }
         }
@@ -164,7 +188,10 @@ impl<'a> Rule<'a> {
 
     /// Like `require_local`, for a service that users of other servers can also reach.
     pub fn require_everyone(&self, action: &str, draft: &mut Draft) {
-        match self.allowed() {
+        // A denial adds nothing if federation already refuses that server.
+        let mut clauses = self.clauses.clone();
+        clauses.retain(|(audience, _)| !audience.is_refused_server(draft));
+        match (Rule { clauses, ..*self }).allowed() {
             Audience::Everyone => {}
             Audience::Local if !draft.is_federated() => {}
             _ => self.refuse(

@@ -1,8 +1,9 @@
 //! The rules for who may register, and from where.
 
-use super::{Audience, Network, Rule, allows};
+use super::{Audience, Network, Pattern, Rule, allows};
 use crate::draft::Draft;
 use crate::note::Label;
+use crate::tree::Node;
 
 /// The most networks that a rule may have, or become. Each denial splits a network many times.
 const MAX_NETWORKS: usize = 1000;
@@ -71,8 +72,9 @@ impl Rule<'_> {
         Some(allowed)
     }
 
-    /// Converts a rule on the names that can be registered, after the rule on addresses.
-    pub fn convert_registration_names(&self, draft: &mut Draft) {
+    /// Converts a rule on the names that can be registered, after the rule on addresses. Returns
+    /// whether the result also applies to invited users.
+    pub fn convert_registration_names(&self, draft: &mut Draft) -> bool {
         let is_address = |(audience, value): &(Audience, &str)| {
             !allows(value) || matches!(audience, Audience::Network(_))
         };
@@ -80,21 +82,79 @@ impl Rule<'_> {
         let is_local = |network: &String| network.split('/').next().is_some_and(super::is_loopback);
         if let Some(names) = self.denied_users() {
             draft.reserve_names(&names);
+            return true;
         } else if self.allowed() == Audience::Nobody || self.clauses.iter().all(is_address) {
             draft.enable("register", false);
+        } else if let Some(names) = self.names() {
+            names.convert(self.key, draft);
+            return true;
         } else if !networks.is_empty() && networks.iter().all(is_local) {
             draft.enable("register", false);
             draft.note(
                 self.key,
                 Label::Stricter,
-                "Meerkat has no patterns for names, so registration is disabled",
+                "this rule for names cannot be translated, so registration is disabled",
             );
         } else if draft.is_enabled("register") {
-            draft.refuse_rule(
-                self.key,
-                "rule for names except a list of reserved ones",
-                "allow all names, or deny each by its name",
-            );
+            draft.refuse_pattern("register", self.key);
+        }
+        false
+    }
+
+    /// Returns the rule as patterns, if it has any, and no clause that patterns cannot express.
+    fn names(&self) -> Option<NameRule<'_>> {
+        let mut names = NameRule::default();
+        let mut has_pattern = false;
+        for (audience, value) in &self.clauses {
+            let is_allowed = allows(value);
+            match audience {
+                Audience::Names(pattern, _) if is_allowed => names.allowed.push(pattern.clone()),
+                Audience::Names(pattern, _) => names.denied.push(pattern),
+                Audience::User(jid) if is_allowed => {
+                    let name = jid.split('@').next()?.to_lowercase();
+                    names.allowed.push(Pattern::of_name(&name));
+                }
+                Audience::User(jid) => names.reserved.push(jid),
+                Audience::Everyone | Audience::Local if is_allowed => {
+                    names.allowed.clear();
+                    return has_pattern.then_some(names);
+                }
+                Audience::Everyone | Audience::Local => break,
+                // A name has no IP address.
+                Audience::Nobody | Audience::Remote(_) | Audience::Network(_) => continue,
+                Audience::Domain(_) | Audience::Selected => return None,
+            }
+            has_pattern |= matches!(audience, Audience::Names(..));
+            names.loses_exceptions |= !is_allowed && !names.allowed.is_empty();
+        }
+        (has_pattern && !names.allowed.is_empty()).then_some(names)
+    }
+}
+
+/// A rule for names in which every denial overrides every permission.
+#[derive(Default)]
+struct NameRule<'a> {
+    /// If empty, all names that are not denied are allowed.
+    allowed: Vec<Pattern>,
+    denied: Vec<&'a Pattern>,
+    reserved: Vec<&'a str>,
+    /// In the source, a permission preceded a denial.
+    loses_exceptions: bool,
+}
+
+impl NameRule<'_> {
+    fn convert(&self, key: &Node, draft: &mut Draft) {
+        draft.reserve_names(&self.reserved);
+        for pattern in &self.denied {
+            draft.deny_names("register", pattern, key);
+        }
+        if !self.allowed.is_empty() {
+            draft.require_names("register", &self.allowed, key);
+        }
+        if self.loses_exceptions {
+            let message =
+                "a name that any clause denies is refused, also if an earlier one allows it";
+            draft.note(key, Label::Stricter, message);
         }
     }
 }

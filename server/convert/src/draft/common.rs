@@ -4,7 +4,7 @@ use std::path::Path;
 
 use super::{Draft, Entry};
 use crate::note::Label;
-use crate::tree::Node;
+use crate::tree::{Content, Node};
 
 const CONTACT_ROLES: [&str; 7] = [
     "abuse", "admin", "feedback", "sales", "security", "status", "support",
@@ -21,17 +21,24 @@ pub fn split_url(url: &str) -> (&str, &str) {
 }
 
 impl Draft {
-    pub fn log_level(&mut self, level: &str) {
-        self.set(
-            "general.log_level",
-            match level {
-                "none" | "0" => "none",
-                "emergency" | "alert" | "critical" | "error" | "1" | "2" => "error",
-                "warning" | "warn" | "3" => "warn",
-                "debug" | "all" | "5" => "debug",
-                _ => "info",
-            },
-        );
+    /// Converts the `loglevel` of MongooseIM or ejabberd, which log logins at "info".
+    pub fn log_level(&mut self, option: &Node, default: &str) {
+        let level = match option.text().unwrap_or(default) {
+            "none" | "0" => "none",
+            "emergency" | "alert" | "critical" | "error" | "1" | "2" => "error",
+            "warning" | "warn" | "notice" | "3" => "warn",
+            "info" | "4" => "info",
+            "debug" | "all" | "5" => "debug",
+            _ => return self.unknown_log_level(option),
+        };
+        self.set("general.log_level", level);
+    }
+
+    /// The intended level may have been one at which no logins are logged.
+    pub fn unknown_log_level(&mut self, option: &Node) {
+        self.set("general.log_level", "warn");
+        let message = "this names no known log level, so `general.log_level` is \"warn\"";
+        self.note(option, Label::Changed, message);
     }
 
     pub fn certificate(&mut self, certificate: &Path, key: &Path) {
@@ -52,14 +59,6 @@ impl Draft {
                 "{paths}: the file or its key does not exist; the default is a self-signed certificate"
             );
             self.note_setting("tls.certificates", Label::ActionNeeded, &message);
-        }
-    }
-
-    /// An HTTP listener that served no logins, but only uploads for example, gets no password form.
-    pub(super) fn close_account_page(&mut self) {
-        let had_logins = self.is_enabled("bosh") || self.is_enabled("websocket");
-        if !had_logins && !self.list("listen.http").is_empty() {
-            self.set("modules.devices.account_page", false);
         }
     }
 
@@ -97,14 +96,34 @@ impl Draft {
         }
     }
 
-    /// They also offer it over unencrypted WebSocket and BOSH, where a proxy often terminates TLS.
-    pub fn unencrypted_web_logins(&mut self) {
-        self.note_setting(
-            "listen.http",
-            Label::Stricter,
-            "PLAIN needs TLS; a proxy that terminates it must be in `trusted_proxies`, \
-             and send X-Forwarded-Proto",
-        );
+    /// Notes the rights that `general.admins` gain. `had_commands` means that they could set any
+    /// password from a client, and so reach all data.
+    pub fn admin_commands(&mut self, had_commands: bool) {
+        if !self.list("general.admins").is_empty() {
+            self.note_setting(
+                "general.admins",
+                if had_commands {
+                    Label::Changed
+                } else {
+                    Label::MoreOpen
+                },
+                "these accounts can run all admin commands from a client, including those that \
+                 set passwords and read archives",
+            );
+        }
+    }
+
+    /// Returns the domain of an external component, which cannot depend on the served domain.
+    pub fn component_name(&mut self, source: &Node) -> String {
+        let first = self.texts("general.hosts").swap_remove(0);
+        let name = source.name.replace("@HOST@", &first);
+        if name != source.name {
+            let message = format!("a component has one name, so it must connect as {name}");
+            self.notes
+                .insert(source.note(Label::ActionNeeded, &message));
+        }
+        self.record_origin(&name, source);
+        name
     }
 
     pub fn encrypted_components(&mut self, listener: &Node) {
@@ -148,12 +167,33 @@ impl Draft {
         self.get("s2s.policy") == Some(&"refuse".into()) && self.list("s2s.remote").is_empty()
     }
 
+    /// Whether no stanza can arrive from a remote domain, or from the subdomains `*.DOMAIN`.
+    pub fn refuses_server(&self, pattern: &str) -> bool {
+        let is_refused = |policy: Option<&toml::Value>| policy == Some(&"refuse".into());
+        let mut refuses = is_refused(self.get("s2s.policy"));
+        // An entry for some of the subdomains can only let those in.
+        let mut has_exception = false;
+        for entry in self.list("s2s.remote").iter().rev() {
+            let domain = entry
+                .get("domain")
+                .and_then(toml::Value::as_str)
+                .unwrap_or_default();
+            if crate::files::is_match(domain, pattern) {
+                refuses = is_refused(entry.get("policy"));
+            } else if crate::files::is_match(pattern, domain) {
+                has_exception |= !is_refused(entry.get("policy"));
+            }
+        }
+        !self.is_federated() || (refuses && !has_exception)
+    }
+
     pub fn is_federated(&self) -> bool {
         !self.refuses_all_servers() && !self.list("listen.s2s").is_empty()
     }
 
     /// Names a service. A subdomain of `host` becomes a pattern, which domains can share.
-    pub fn service_domain(&mut self, module: &str, name: &str, host: &str) {
+    pub fn service_domain(&mut self, module: &str, name: &str, host: &str, source: &Node) {
+        self.record_origin(&name.replace("@HOST@", host), source);
         let name = match name.strip_suffix(&format!(".{host}")) {
             Some(prefix) => format!("{prefix}.@HOST@"),
             None => name.to_owned(),
@@ -163,6 +203,7 @@ impl Draft {
 
     pub fn http_path(&mut self, module: &str, path: &str, node: &Node) {
         self.enable(module, true);
+        self.record_origin(&format!("/{}", path.trim_matches('/')), node);
         match path.trim_matches('/') {
             "" => self.note(
                 node,
@@ -223,16 +264,6 @@ impl Draft {
         }
     }
 
-    /// Reserves usernames or JIDs. An invalid one cannot be registered anyway.
-    pub fn reserve_names(&mut self, names: &[&str]) {
-        const KEY: &str = "modules.register.reserved_names";
-        let mut names = names.to_vec();
-        if !self.accepts(KEY, names.clone()) {
-            names.retain(|name| self.accepts(KEY, vec![*name]));
-        }
-        self.set_some(KEY, (!names.is_empty()).then_some(names));
-    }
-
     /// Lets only administrators create the rooms or nodes of a module.
     pub fn restrict_creation(&mut self, module: &str) {
         self.set(&format!("modules.{module}.creators"), "admins");
@@ -257,10 +288,15 @@ impl Draft {
         }
     }
 
-    /// By default, none of the old servers tells subscribers who published an item.
-    pub fn publishers(&mut self, were_named: bool) {
-        if !were_named {
-            self.note_setting("modules.pubsub", Label::LessPrivate, "a new node names the publisher of each item, unless its owner sets `pubsub#itemreply`");
+    /// By default, none of the old servers tells subscribers who published an item. No key changes
+    /// that in Meerkat, so it needs attention only if `option` asked to hide the publisher.
+    pub fn publishers(&mut self, option: &Node, were_named: bool) {
+        const MESSAGE: &str =
+            "a new node names the publisher of each item, unless its owner sets `pubsub#itemreply`";
+        if !option.is_set() {
+            self.note_setting("modules.pubsub", Label::Changed, MESSAGE);
+        } else if !were_named {
+            self.note(option, Label::LessPrivate, MESSAGE);
         }
     }
 
@@ -355,8 +391,19 @@ impl Draft {
                 Some(uri) if uri.contains(':') => {
                     self.push(&format!("modules.contact.{role}"), uri)
                 }
+                _ if matches!(address.content, Content::Code(_)) => {
+                    self.unevaluated(address, &format!("modules.contact.{role}"))
+                }
                 _ => self.note(address, Label::Lost, "the address is not a URI"),
             }
+        }
+    }
+
+    /// Reports Lua code in an option that restricts nothing, and so need not fail the conversion.
+    pub fn unevaluated(&mut self, option: &Node, key: &str) {
+        if matches!(option.content, Content::Code(_)) {
+            let message = format!("Lua code is not executed; write its result into `{key}`");
+            self.note(option, Label::ActionNeeded, &message);
         }
     }
 

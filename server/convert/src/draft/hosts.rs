@@ -8,11 +8,14 @@ use toml::Value;
 use super::reach::{REACH_EXCEPTIONS, REACH_LEVEL};
 use super::rooms::ROOM_CREATORS;
 use super::{Draft, Entry, split_url};
+use crate::Note;
+use crate::note::Label;
 use crate::unread::is_listed;
 
 /// The keys for which the first domain provides the default, and `[[domain]]` the other values.
 const PER_DOMAIN: &str = "auth.directory auth.mechanisms auth.downgrade_protection modules.mam.default \
-    modules.mam.retention_days modules.*.domain";
+    modules.*.retention_days modules.*.domain";
+const SERVICES: [&str; 5] = ["muc", "muc_light", "pubsub", "upload", "proxy"];
 const UPLOAD_URL: &str = "modules.upload.base_url";
 
 /// The domains to which a draft applies.
@@ -49,6 +52,9 @@ impl Draft {
     /// Merges the drafts of the domains.
     pub fn merge_hosts(&mut self, mut hosts: Vec<(Scope<'_>, Draft)>) {
         keep_missing_features_off(&mut hosts);
+        for module in SERVICES {
+            give_each_name_to_one_domain(module, &mut hosts);
+        }
         let keys = BTreeSet::from_iter(hosts.iter().flat_map(|(_, host)| host.settings.keys()));
         let mut entries = BTreeMap::<&str, Entry>::new();
         for key in keys {
@@ -88,6 +94,7 @@ impl Draft {
             self.missing_certificates
                 .append(&mut host.missing_certificates);
             self.errors.append(&mut host.errors);
+            self.origins.append(&mut host.origins);
         }
     }
 
@@ -134,6 +141,45 @@ fn keep_missing_features_off(hosts: &mut [(Scope<'_>, Draft)]) {
             if let Some(domain) = scope.domain().filter(|_| host.refuses_all_servers()) {
                 host.leave_federation(domain);
             }
+        }
+    }
+}
+
+/// The domains of ejabberd and MongooseIM can share a service by giving it a fixed name. In Meerkat
+/// it belongs to its closest parent domain, or else to the first.
+fn give_each_name_to_one_domain(module: &str, hosts: &mut [(Scope<'_>, Draft)]) {
+    let key = format!("modules.{module}.domain");
+    let name_of = |host: &Draft, domain: &str| {
+        let name = host.get(&key)?.as_str()?;
+        Some(name.replace("@HOST@", domain).to_lowercase())
+    };
+    let mut owners = BTreeMap::<String, (usize, &str)>::new();
+    for (scope, host) in hosts.iter() {
+        if let Some(domain) = scope.domain()
+            && let Some(name) = name_of(host, domain)
+        {
+            let is_parent = name.ends_with(&format!(".{}", domain.to_lowercase()));
+            let claim = (if is_parent { domain.len() } else { 0 }, domain);
+            let owner = owners.entry(name).or_insert(claim);
+            if claim.0 > owner.0 {
+                *owner = claim;
+            }
+        }
+    }
+    for (scope, host) in hosts {
+        if let Some(domain) = scope.domain()
+            && let Some(name) = name_of(host, domain)
+            && let Some((_, owner)) = owners.get(&name).filter(|(_, owner)| *owner != domain)
+        {
+            host.settings.remove(&key);
+            let origin = host.origins.get(&name).cloned();
+            host.notes.insert(Note {
+                label: Label::Changed,
+                message: format!(
+                    "{name} belongs to {owner}; the other domains get services of their own"
+                ),
+                ..origin.unwrap_or_else(|| Note::about_setting(&key, Label::Changed, ""))
+            });
         }
     }
 }

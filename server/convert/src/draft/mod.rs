@@ -4,6 +4,7 @@ mod auth;
 mod common;
 mod hosts;
 mod metrics;
+mod names;
 mod reach;
 mod render;
 mod rooms;
@@ -21,7 +22,7 @@ pub use self::hosts::Scope;
 use crate::note::Label;
 use crate::tree::Node;
 use crate::unread::is_listed;
-use crate::{Conversion, ConvertError, Format, Note};
+use crate::{Check, Conversion, ConvertError, Format, Note, defaults};
 
 /// Values by their full, dotted keys.
 type Settings = BTreeMap<String, Value>;
@@ -35,6 +36,10 @@ pub struct Draft {
     /// These share one note.
     missing_certificates: BTreeSet<String>,
     errors: BTreeSet<Note>,
+    /// A possible cause of errors, which follows them.
+    hint: Option<Note>,
+    /// The source key of each service's domain and each URL path, for errors that validation finds.
+    origins: BTreeMap<String, Note>,
 }
 
 /// An entry of a list of tables, such as a listener.
@@ -199,16 +204,42 @@ impl Draft {
         self.errors.extend(errors);
     }
 
+    /// Adds a line after the errors, if there are any.
+    pub fn hint(&mut self, message: &str) {
+        self.hint = Some(Note::about_setting("hint", Label::Error, message));
+    }
+
+    /// Records the source key of a domain or a URL path.
+    fn record_origin(&mut self, name: &str, source: &Node) {
+        if source.is_set() {
+            self.origins
+                .insert(name.to_lowercase(), source.note(Label::Error, ""));
+        }
+    }
+
     pub fn has_errors(&self) -> bool {
         !self.errors.is_empty()
     }
 
-    pub fn finish(mut self, format: Format, file: &Path) -> Result<Conversion, ConvertError> {
+    pub fn finish(
+        mut self,
+        format: Format,
+        file: &Path,
+        check: Option<Check>,
+    ) -> Result<Conversion, ConvertError> {
         self.note_missing_certificates();
-        self.close_account_page();
-        self.validate();
-        if !self.errors.is_empty() {
-            return Err(ConvertError::Refused(self.errors.into_iter().collect()));
+        defaults::write_old_behavior(format, &mut self);
+        let Some(result) = self.validate() else {
+            // An error without a line is often a consequence of one that has a line.
+            let mut errors = Vec::from_iter(self.errors);
+            errors.sort_by_key(|error| error.position.is_none());
+            errors.extend(self.hint);
+            return Err(ConvertError::Refused(errors));
+        };
+        defaults::note_differences(format, &result, &mut self);
+        for warning in check.map(|check| check(&result)).unwrap_or_default() {
+            let (key, problem) = warning.split_once(": ").unwrap_or(("", &warning));
+            self.note_setting(key, Label::ActionNeeded, problem);
         }
         Ok(Conversion {
             toml: self.render(format, file),

@@ -10,8 +10,7 @@ use crate::files::directory_of;
 use crate::{Format, Note};
 
 /// The order of the sections, as in the reference file.
-const SECTIONS: &str =
-    "general tls listen auth admin limits c2s s2s storage modules domain component webhook";
+const SECTIONS: &str = "general tls listen auth admin limits c2s s2s messages storage modules domain component webhook";
 /// The keys that come first in their table.
 const LEADING_KEYS: [&str; 6] = ["name", "hosts", "enabled", "ip", "port", "tls"];
 const COMMENT_COLUMNS: usize = 110;

@@ -137,7 +137,10 @@ fn choose(key: &str, values: &[&Value]) -> Option<(Label, Value)> {
         "modules.mam.enabled"
         | "modules.upload.expire_after_days"
         | "modules.mam.retention_days" => (Label::LessPrivate, highest),
-        "modules.spam.list" | "modules.register.reserved_names" => (
+        "modules.spam.list"
+        | "modules.register.reserved_names"
+        | "modules.register.name_patterns"
+        | "modules.muc.name_patterns" => (
             Label::Stricter,
             Vec::from_iter(values.iter().flat_map(|list| items(list)).cloned()).into(),
         ),

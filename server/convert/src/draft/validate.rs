@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use meerkat_config::{ConfigError, ConfigErrorKind};
+use meerkat_config::{Config, ConfigError, ConfigErrorKind};
 use toml::Value;
 
 use super::{Draft, render};
@@ -16,7 +16,7 @@ const DISPENSABLE: &str = "modules.*name modules.muc.language modules.turn.relay
 impl Draft {
     /// Whether this binary accepts a setting, which may need a Cargo feature.
     pub fn is_supported(setting: &str) -> bool {
-        problems_of(setting).is_empty()
+        parse(setting).is_ok()
     }
 
     /// Whether a value is valid for the served domains. An optional feature is left out otherwise.
@@ -33,7 +33,8 @@ impl Draft {
         trial.problems().is_empty()
     }
 
-    pub(super) fn validate(&mut self) {
+    /// Returns the configuration, unless the draft has errors.
+    pub(super) fn validate(&mut self) -> Option<Config> {
         for problem in self.problems() {
             if let ConfigErrorKind::OutOfRange { min, max, .. } = problem.kind {
                 self.clamp(&problem.key, signed(min), signed(max));
@@ -54,7 +55,11 @@ impl Draft {
             }
         }
         let is_incomplete = self.has_errors();
-        for ConfigError { key, kind, .. } in self.problems() {
+        let problems = match parse(&render::settings(&self.settings)) {
+            Ok(config) => return (!is_incomplete).then_some(config),
+            Err(problems) => problems,
+        };
+        for ConfigError { key, kind, .. } in problems {
             // A refused setting leaves a gap, which is not a further problem.
             let is_gap = matches!(
                 kind,
@@ -65,16 +70,34 @@ impl Draft {
             if is_incomplete && is_gap {
                 continue;
             }
-            self.errors.insert(Note::about_setting(
-                &key,
-                Label::Error,
-                &format!("invalid after the conversion: {kind}"),
-            ));
+            let error = match self.origin_of(&key, &kind) {
+                Some(origin) => Note {
+                    message: format!("invalid as Meerkat's `{key}`: {kind}"),
+                    ..origin
+                },
+                None => {
+                    let message = format!("invalid after the conversion: {kind}");
+                    Note::about_setting(&key, Label::Error, &message)
+                }
+            };
+            self.errors.insert(error);
         }
+        None
+    }
+
+    /// Finds the source key of an invalid name.
+    fn origin_of(&mut self, key: &str, kind: &ConfigErrorKind) -> Option<Note> {
+        let name = match kind {
+            ConfigErrorKind::InUse { name, .. } => name.to_lowercase(),
+            _ => self.value_mut(key)?.as_str()?.to_lowercase(),
+        };
+        self.origins.get(&name).cloned()
     }
 
     fn problems(&self) -> Vec<ConfigError> {
-        problems_of(&render::settings(&self.settings))
+        parse(&render::settings(&self.settings))
+            .err()
+            .unwrap_or_default()
     }
 
     fn clamp(&mut self, key: &str, min: i64, max: i64) {
@@ -112,11 +135,10 @@ impl Draft {
     }
 }
 
-fn problems_of(text: &str) -> Vec<ConfigError> {
+fn parse(text: &str) -> Result<Config, Vec<ConfigError>> {
     // The database is not part of a conversion, and this binary may lack the default one.
     let environment = [("MEERKAT__STORAGE__MAIN".into(), "memory".into())];
-    let parsed = meerkat_config::parse(text, Path::new(""), &environment);
-    parsed.err().map_or_else(Vec::new, |problems| problems.0)
+    meerkat_config::parse(text, Path::new(""), &environment).map_err(|problems| problems.0)
 }
 
 fn signed(number: u64) -> i64 {

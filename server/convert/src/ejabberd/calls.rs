@@ -67,10 +67,25 @@ pub(super) fn convert_relay(host: &Host<'_>, draft: &mut Draft) {
                 "check [modules.turn], which has the addresses and limits of the first listener",
             );
         }
+        if !relays.is_empty() {
+            let message = "the number of peers of an allocation has a fixed limit";
+            draft.note(
+                listener.get("turn_max_permissions"),
+                Label::MoreOpen,
+                message,
+            );
+        }
         listener.consume();
     }
     if relays.is_empty() {
         return;
+    }
+    let mut on_port = relays
+        .iter()
+        .filter(|listener| port(listener) == port(plain));
+    if on_port.all(|listener| listener.get("transport").text() == plain.get("transport").text()) {
+        let message = "the relay listens on both UDP and TCP";
+        draft.note_setting("modules.turn.port", Label::Changed, message);
     }
     draft.enable("turn", true);
     draft.set(

@@ -88,15 +88,15 @@ fn convert_acme(acme: &Node, names_files: bool, draft: &mut Draft) {
         "tls.acme.contact",
         acme.get("contact").items().first().and_then(Node::text),
     );
-    // A file that cannot be used has a note of its own.
-    if acme.get("auto").boolean().unwrap_or(true)
-        && !names_files
-        && draft.list("tls.certificates").is_empty()
-    {
+    // ejabberd orders certificates for the names that no file covers, including those of services.
+    // Without this section, the check of the result reports a domain that has none.
+    let is_intended = acme.is_set() || (!names_files && draft.list("tls.certificates").is_empty());
+    if acme.get("auto").boolean().unwrap_or(true) && is_intended {
         draft.note_setting(
             "tls.acme.enabled",
             Label::ActionNeeded,
-            "enable it if ejabberd ordered your certificates",
+            "enable it if ejabberd ordered certificates, as it did for each name that `certfiles` \
+             does not cover",
         );
     }
 }

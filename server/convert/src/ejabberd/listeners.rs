@@ -199,10 +199,11 @@ fn convert_components(host: &Host<'_>, listener: &Node, draft: &mut Draft) {
             .or(listener.get("password"))
             .text();
         component.visit();
+        let name = draft.component_name(component);
         draft.push(
             "component",
             Entry::default()
-                .with("name", component.name.as_str())
+                .with("name", name)
                 .with_some("secret", secret),
         );
     }
@@ -272,7 +273,6 @@ fn convert_http(host: &Host<'_>, listener: &Node, draft: &mut Draft) -> Option<b
     }
     if has_sessions && !listener.get("tls").flag() {
         draft.set("modules.websocket.require_tls", false);
-        draft.unencrypted_web_logins();
     }
     // WebSocket and BOSH sessions have the shaper of the first client listener.
     if let Some(clients) = host

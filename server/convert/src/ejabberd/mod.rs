@@ -41,7 +41,7 @@ pub fn convert(text: &str, file: &Path, environment: &Environment) -> Result<Dra
     }
     let mut draft = Draft::new(&domains, file)?;
     draft.add_errors(problems);
-    draft.log_level(root.get("loglevel").text().unwrap_or("info"));
+    draft.log_level(root.get("loglevel"), "info");
     let global = Host {
         name: domains[0],
         domains: &domains,
@@ -50,6 +50,9 @@ pub fn convert(text: &str, file: &Path, environment: &Environment) -> Result<Dra
         own: &ABSENT,
         appended: &ABSENT,
     };
+    let hides_addresses = |host: &Host<'_>| host.option("hide_sensitive_log_data").flag();
+    let hiding_domains = global.all_domains().filter(hides_addresses).count();
+    draft.set("general.log_addresses", hiding_domains == 0);
     listeners::convert(&global, &mut draft);
     certificates::convert(&root, global.directory, &mut draft);
     global.convert_admins(&mut draft);
@@ -218,6 +221,10 @@ impl<'a> Host<'a> {
         let mut exceptions = Vec::new();
         for (audience, value) in &rule.clauses {
             let policy = if *value == "allow" { allowed } else { "refuse" };
+            let audience = match audience {
+                Audience::Remote(denied) => denied,
+                other => other,
+            };
             match audience {
                 Audience::Everyone => {
                     default = policy;

@@ -96,13 +96,6 @@ fn convert_options(host: &Host<'_>, draft: &mut Draft) {
         .all(|other| std::ptr::eq(other.module("mod_shared_roster_ldap"), groups));
     draft.ldap_groups(groups, "ldap_", is_global);
     draft.isolate_domain(host.module("mod_isolation"));
-    if host.option("hide_sensitive_log_data").flag() {
-        draft.note(
-            host.option("hide_sensitive_log_data"),
-            Label::LessPrivate,
-            "the log has IP addresses; see `general.log_level`",
-        );
-    }
     if option("mod_vcard", "search").flag() {
         draft.note(
             option("mod_vcard", "search"),
@@ -164,7 +157,6 @@ fn convert_sessions(host: &Host<'_>, draft: &mut Draft) {
 
 fn convert_archive(host: &Host<'_>, draft: &mut Draft) {
     let module = host.module("mod_mam");
-    draft.enable("inbox", false);
     if !draft.enable("mam", module.visit()) {
         return;
     }

@@ -39,6 +39,11 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
         module.get("captcha_protected").flag(),
     );
     draft.registration_options(module, timeout, host.name);
+    let hide = host.option("hide_sensitive_log_data");
+    if hide.flag() && draft.get("modules.register.notify_admins") == Some(&true.into()) {
+        let message = "the messages of `modules.register.notify_admins` have the IP address";
+        draft.note(hide, Label::LessPrivate, message);
+    }
 }
 
 fn convert_access(host: &Host<'_>, module: &Node, draft: &mut Draft) {
@@ -68,12 +73,9 @@ fn convert_access(host: &Host<'_>, module: &Node, draft: &mut Draft) {
             "enable it after you have set `trusted_proxies`",
         );
     }
-    names.convert_registration_names(draft);
+    let are_names_converted = names.convert_registration_names(draft);
     if draft.is_enabled("invites") {
-        for (key, is_lost) in [
-            ("ip_access", is_limited),
-            ("access", names.denied_users().is_none()),
-        ] {
+        for (key, is_lost) in [("ip_access", is_limited), ("access", !are_names_converted)] {
             if is_lost {
                 draft.note(
                     module.get(key),

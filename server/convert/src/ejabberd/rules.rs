@@ -1,8 +1,9 @@
 //! `acl`, `access_rules` and `shaper_rules`.
 
 use super::{Host, pairs};
-use crate::access::{Audience, Rule};
+use crate::access::{Audience, Pattern, Rule, Unit};
 use crate::draft::Draft;
+use crate::files::is_match;
 use crate::note::Label;
 use crate::tree::Node;
 
@@ -90,8 +91,30 @@ impl<'a> Host<'a> {
         audiences
             .into_iter()
             .filter(|audience| clause.name == "deny" || !is_undefined(audience))
+            .map(|audience| match audience {
+                // Only a denial is marked, because other servers' users can be admins or creators.
+                Audience::Remote(remote) if clause.name != "deny" => *remote,
+                other if clause.name == "deny" && self.is_remote(&other) => {
+                    Audience::Remote(other.into())
+                }
+                other => other,
+            })
             .map(|audience| (audience, clause.name.as_str()))
             .collect()
+    }
+
+    /// Whether an audience names only entities of other servers.
+    fn is_remote(&self, audience: &Audience) -> bool {
+        let pattern = match audience {
+            Audience::Domain(domain) | Audience::Names(_, Some(domain)) => domain,
+            Audience::User(jid) => jid.split_once('@').map_or("*", |(_, domain)| domain),
+            _ => "*",
+        };
+        // An undefined macro is no remote domain.
+        !is_macro(pattern)
+            && !pattern.contains('@')
+            && !(self.domains.iter())
+                .any(|domain| is_match(&pattern.to_lowercase(), &domain.to_lowercase()))
     }
 
     /// `host_config` replaces all ACLs, and `append_host_config` replaces those that it names.
@@ -131,7 +154,6 @@ impl<'a> Host<'a> {
             return users.map(Audience::User).collect();
         }
         let audience = |value: &Node| match (pattern.name.as_str(), value.scalar()) {
-            ("user_regexp", Some("" | ".*")) | ("user_glob", Some("*")) => Audience::Local,
             ("ip", Some(network)) => Audience::of_network(network),
             ("server", Some(domain)) if self.domains == [domain] => Audience::Local,
             // Only `server_glob` has wildcards.
@@ -141,9 +163,41 @@ impl<'a> Host<'a> {
             {
                 Audience::Domain(domain.replace("@HOST@", self.name))
             }
+            ("server_regexp" | "server_glob", Some(source))
+                if translate(pattern, source).is_some_and(|servers| {
+                    !self
+                        .domains
+                        .iter()
+                        .any(|domain| servers.may_match(&domain.to_lowercase()))
+                }) =>
+            {
+                Audience::Remote(Audience::Selected.into())
+            }
             _ => Audience::Selected,
         };
+        if pattern.name.starts_with("user_") {
+            let users = pairs(pattern).into_iter();
+            return users.map(|user| self.names(pattern, user)).collect();
+        }
         pattern.items().iter().map(audience).collect()
+    }
+
+    /// Converts one entry of `user_regexp` or `user_glob`, which may name a domain as `user` does.
+    fn names(&self, pattern: &Node, user: &Node) -> Audience {
+        let Some(text) = user.scalar().map(|text| text.replace("@HOST@", self.name)) else {
+            return Audience::Selected;
+        };
+        let (source, domain) = match text.split_once('@') {
+            _ if pattern.scalar().is_none() && !user.name.is_empty() => (&*user.name, Some(&*text)),
+            Some((source, domain)) => (source, Some(domain)),
+            None => (&*text, None),
+        };
+        match (pattern.name.as_str(), source, domain) {
+            ("user_regexp", "" | ".*", None) | ("user_glob", "*", None) => Audience::Local,
+            _ => translate(pattern, source).map_or(Audience::Selected, |names| {
+                Audience::Names(names, domain.map(str::to_owned))
+            }),
+        }
     }
 
     /// Returns the JIDs of one entry of a `user` pattern.
@@ -207,6 +261,8 @@ impl<'a> Host<'a> {
                 "the ACL `admin` administers the server from a client, although no rule `configure` allowed that",
             );
         }
+        let has_commands = |host: Host<'_>| host.module("mod_configure").is_set();
+        draft.admin_commands(self.all_domains().all(has_commands));
         for section in ["host_config", "append_host_config"].map(|key| self.root.get(key)) {
             for host in section.items() {
                 draft.note(
@@ -246,6 +302,15 @@ impl<'a> Host<'a> {
             );
         }
         are_allowed
+    }
+}
+
+/// Translates the value of a condition such as `user_regexp` or `server_glob`.
+fn translate(condition: &Node, source: &str) -> Option<Pattern> {
+    match condition.name.split_once('_')?.1 {
+        "regexp" => Pattern::of_pcre(source, Unit::Character),
+        "glob" => Pattern::of_glob(source, Unit::Character),
+        _ => None,
     }
 }
 

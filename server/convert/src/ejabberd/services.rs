@@ -17,7 +17,6 @@ const SERVICES: [(&str, &str, &str, Converter); 4] = [
 ];
 
 pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
-    draft.enable("muc_light", false);
     draft.enable(
         "pep",
         host.module("mod_pubsub")
@@ -28,14 +27,47 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
     for (theirs, ours, default, convert) in SERVICES {
         let module = host.module(theirs);
         if draft.enable(ours, module.visit()) {
-            let name = module
-                .get("hosts")
-                .items()
-                .first()
-                .unwrap_or(module.get("host"));
-            draft.service_domain(ours, name.text().unwrap_or(default), host.name);
+            let name = own_name(host, theirs);
+            draft.service_domain(ours, name.text().unwrap_or(default), host.name, name);
+            note_further_names(host, theirs, draft);
             draft.set_some(&format!("modules.{ours}.name"), module.get("name").text());
             convert(host, module, draft);
+        }
+    }
+}
+
+/// Returns the key with the domain's own name for a service: the first below it, or else the first.
+fn own_name<'a>(host: &Host<'a>, module: &str) -> &'a Node {
+    let module = host.module(module);
+    let names = module.get("hosts").items();
+    let is_below = |name: &&Node| {
+        let parent = name.scalar().and_then(|name| name.split_once('.'));
+        parent.is_some_and(|(_, parent)| parent == "@HOST@" || parent == host.name)
+    };
+    let name = names.iter().find(is_below).or(names.first());
+    name.map_or(module.get("host"), |name| {
+        name.or_inherited(module.get("host"))
+    })
+}
+
+/// A service of ejabberd can have several names, each with its own rooms or nodes.
+fn note_further_names(host: &Host<'_>, module: &str, draft: &mut Draft) {
+    let (label, message) = match module {
+        "mod_muc" | "mod_pubsub" => (
+            Label::ActionNeeded,
+            "this service is left out, with its rooms or nodes, because a domain has one of each \
+             kind; add a domain for it, and set its name in [[domain]]",
+        ),
+        _ => (Label::Changed, "left out; clients discover the other name"),
+    };
+    let own = own_name(host, module);
+    for name in host.module(module).get("hosts").items() {
+        let is_fixed = name.scalar().is_some_and(|name| !name.contains("@HOST@"));
+        let is_used = std::ptr::eq(name, own)
+            || (is_fixed
+                && (host.all_domains()).any(|other| std::ptr::eq(own_name(&other, module), name)));
+        if !is_used {
+            draft.note(name, label, message);
         }
     }
 }
@@ -71,6 +103,8 @@ fn convert_muc(host: &Host<'_>, module: &Node, draft: &mut Draft) {
     let defaults = module.get("default_room_options");
     draft.set("modules.muc.rooms_per_session", 100);
     draft.room_options(module, defaults);
+    draft.room_name_pattern(module.get("regexp_room_id"));
+    draft.room_name_length(module.get("max_room_id"));
     draft.set(
         "modules.muc.archive",
         defaults.get("mam").flag() && draft.is_enabled("mam"),
@@ -89,7 +123,8 @@ fn convert_pubsub(host: &Host<'_>, module: &Node, draft: &mut Draft) {
         "modules.pubsub.subscribers",
         module.get("max_subscriptions_node").integer(),
     );
-    draft.publishers(module.get("default_node_config.itemreply").text() == Some("publisher"));
+    let item_reply = module.get("default_node_config.itemreply");
+    draft.publishers(item_reply, item_reply.text() == Some("publisher"));
     draft.node_types(module.get("plugins"));
     draft.node_defaults(module.get("default_node_config"), "open");
     for node in pairs(module.get("force_node_config")) {

@@ -43,7 +43,7 @@ fn convert_listener(host: &Host<'_>, listener: &Node, draft: &mut Draft) {
     let displaced = if !bosh.is_empty() || !websocket.is_empty() {
         for (module, handlers) in [("bosh", bosh), ("websocket", websocket)] {
             for handler in handlers {
-                draft.ignore(handler.get("host"));
+                check_host(listener, handler, draft);
                 draft.http_path(
                     module,
                     handler.get("path").text().unwrap_or_default(),
@@ -51,15 +51,13 @@ fn convert_listener(host: &Host<'_>, listener: &Node, draft: &mut Draft) {
                 );
             }
         }
-        if !listener.get("tls").is_set() {
-            draft.unencrypted_web_logins();
-        }
         draft.push("listen.http", entry);
         [apis, metrics].concat()
     } else if !apis.is_empty() {
         convert_apis(listener, &apis, entry, draft);
         metrics
     } else if let Some(handler) = metrics.first().filter(|_| !listener.get("tls").is_set()) {
+        check_host(listener, handler, draft);
         check_path(handler, "/metrics", draft);
         // The default port stays open, because health checks use it.
         if draft.list("listen.metrics").is_empty()
@@ -92,8 +90,18 @@ fn convert_listener(host: &Host<'_>, listener: &Node, draft: &mut Draft) {
     }
 }
 
+/// A handler's `host` hides it from requests for other names, unless it is "_".
+fn check_host(listener: &Node, handler: &Node, draft: &mut Draft) {
+    let host = handler.get("host");
+    if is_exposed(listener) && host.scalar() != Some("_") {
+        let message = "this handler answers requests for any host name";
+        draft.note(host, Label::MoreOpen, message);
+    } else {
+        draft.ignore(host);
+    }
+}
+
 fn check_path(handler: &Node, fixed: &str, draft: &mut Draft) {
-    draft.ignore(handler.get("host"));
     if handler.get("path").text() != Some(fixed) {
         draft.note(
             handler.get("path"),
@@ -120,13 +128,7 @@ fn convert_apis(listener: &Node, apis: &[&Node], mut entry: Entry, draft: &mut D
         let extended = [serves.as_slice(), services].concat();
         if Draft::is_supported(&format!("[[listen.admin]]\nserves = {extended:?}")) {
             serves = extended;
-            if is_exposed(listener) && handler.get("host").scalar() != Some("_") {
-                draft.note(
-                    handler.get("host"),
-                    Label::MoreOpen,
-                    "the API answers requests for any host name",
-                );
-            }
+            check_host(listener, handler, draft);
             check_path(handler, path, draft);
         } else {
             draft.note(

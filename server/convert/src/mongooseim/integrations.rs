@@ -43,6 +43,7 @@ fn convert_upload(host: &Host<'_>, draft: &mut Draft) {
         "upload",
         module.get("host").text().unwrap_or("upload.@HOST@"),
         host.name,
+        module.get("host"),
     );
     draft.set("modules.upload.store", "s3");
     draft.set("modules.upload.expire_after_days", "none");

@@ -14,7 +14,7 @@ mod unread;
 use std::path::{Path, PathBuf};
 
 use self::unread::UNREAD;
-use crate::access::{Audience, Rule, convert_logins};
+use crate::access::{Audience, Pattern, Rule, Unit, convert_logins};
 use crate::draft::{Draft, Scope};
 use crate::files::directory_of;
 use crate::note::Label;
@@ -35,7 +35,7 @@ pub fn convert(text: &str, file: &Path, environment: &Environment) -> Result<Dra
         &domains
     };
     let mut draft = Draft::new(fallback, file)?;
-    draft.log_level(root.get("general.loglevel").text().unwrap_or("warning"));
+    draft.log_level(root.get("general.loglevel"), "warning");
 
     let directory = directory_of(file);
     let global = Host {
@@ -213,11 +213,10 @@ impl<'a> Host<'a> {
             }
             for scope in [self.root, self.own] {
                 let patterns = scope.get("acl").child(acl).items();
-                clauses.extend(
-                    patterns
-                        .iter()
-                        .map(|pattern| (self.audience(pattern), value)),
-                );
+                clauses.extend(patterns.iter().map(|pattern| {
+                    let remote = self.remote(pattern).filter(|_| value == "deny");
+                    (remote.unwrap_or_else(|| self.audience(pattern)), value)
+                }));
             }
         }
         clauses
@@ -249,6 +248,21 @@ impl<'a> Host<'a> {
         )
     }
 
+    /// Returns the audience of a pattern whose `server` excludes all accounts of this server.
+    fn remote(&self, pattern: &Node) -> Option<Audience> {
+        let server = pattern.get("server").text()?.to_lowercase();
+        let general = self.root.get("general");
+        // Any domain may be added to a host type at run time.
+        let may_be_served = !general.get("host_types").items().is_empty()
+            || (general.get("hosts").texts().iter()).any(|host| host.to_lowercase() == server);
+        match pattern.get("match").text() {
+            _ if may_be_served => None,
+            Some("all") => Some(Audience::Remote(Audience::Domain(server).into())),
+            // The other values match only served domains.
+            _ => Some(Audience::Nobody),
+        }
+    }
+
     fn audience(&self, pattern: &Node) -> Audience {
         let is_trivial = |condition: &Node| match (condition.name.as_str(), condition.text()) {
             ("match", _) | ("user_regexp", Some("" | ".*")) | ("user_glob", Some("*")) => true,
@@ -258,10 +272,25 @@ impl<'a> Host<'a> {
         match pattern.get("match").text() {
             Some("none") => Audience::Nobody,
             _ if !pattern.items().iter().all(is_trivial) => {
-                self.user(pattern).unwrap_or(Audience::Selected)
+                let conditions = pattern.items().iter();
+                let others = Vec::from_iter(conditions.filter(|it| !is_trivial(it)));
+                (self.user(pattern).or_else(|| names(&others))).unwrap_or(Audience::Selected)
             }
             Some("all") if !pattern.get("server").is_set() => Audience::Everyone,
             _ => Audience::Local,
         }
     }
+}
+
+/// Returns the accounts that these conditions select, if they are one pattern for the name.
+fn names(conditions: &[&Node]) -> Option<Audience> {
+    let [condition] = conditions else {
+        return None;
+    };
+    let pattern = match condition.name.as_str() {
+        "user_regexp" => Pattern::of_pcre(condition.text()?, Unit::Byte),
+        "user_glob" => Pattern::of_glob(condition.text()?, Unit::Byte),
+        _ => None,
+    };
+    Some(Audience::Names(pattern?, None))
 }

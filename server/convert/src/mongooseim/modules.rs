@@ -43,8 +43,6 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
         "blocking",
         host.module("mod_blocking").visit() | host.module("mod_privacy").visit(),
     );
-    draft.enable("web_client", false);
-    draft.enable("invites", false);
     draft.isolate_domain(host.module("mod_domain_isolation"));
     draft.ldap_groups(
         host.module("mod_shared_roster_ldap"),
@@ -53,6 +51,7 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
     );
     convert_options(host, draft);
     convert_archive(host, draft);
+    convert_offline_stub(host.module("mod_offline_stub"), draft);
     convert_muc(host, draft);
     convert_muc_light(host, draft);
     convert_pubsub(host, draft);
@@ -200,6 +199,18 @@ fn convert_archive(host: &Host<'_>, draft: &mut Draft) {
     check_archive_rules(host, draft);
 }
 
+/// The module only suppresses the error for an offline recipient. Meerkat sends none for a message
+/// that it has archived or queued.
+fn convert_offline_stub(module: &Node, draft: &mut Draft) {
+    let is_archived = draft.get("modules.mam.default") == Some(&"always".into());
+    if is_archived || draft.is_enabled("offline") {
+        draft.ignore(module);
+    } else {
+        let message = "senders get an error if the recipient is offline, and has no archive";
+        draft.note(module, Label::Changed, message);
+    }
+}
+
 /// MongooseIM answers archive queries only for the service in `host`.
 fn check_room_archives(host: &Host<'_>, rooms: &Node, draft: &mut Draft) {
     let archived = rooms.get("host").text().unwrap_or("conference.@HOST@");
@@ -248,6 +259,7 @@ fn convert_muc(host: &Host<'_>, draft: &mut Draft) {
         "muc",
         module.get("host").text().unwrap_or("conference.@HOST@"),
         host.name,
+        module.get("host"),
     );
     let rule = |name| host.rule(module.get(name), "all");
     rule("access").require_everyone("join rooms", draft);
@@ -288,6 +300,10 @@ fn convert_muc(host: &Host<'_>, draft: &mut Draft) {
         );
     }
     draft.room_options(module, module.get("default_room"));
+    // The pattern would also apply to the rooms of MUC Light.
+    if !host.module("mod_muc_light").is_set() {
+        draft.room_name_length(module.get("max_room_id"));
+    }
 }
 
 fn convert_muc_light(host: &Host<'_>, draft: &mut Draft) {
@@ -299,6 +315,7 @@ fn convert_muc_light(host: &Host<'_>, draft: &mut Draft) {
         "muc_light",
         module.get("host").text().unwrap_or("muclight.@HOST@"),
         host.name,
+        module.get("host"),
     );
     // The two services share this limit.
     let members = module.get("max_occupants").integer();
@@ -366,8 +383,9 @@ fn convert_pubsub(host: &Host<'_>, draft: &mut Draft) {
         "pubsub",
         old.get("host").text().unwrap_or("pubsub.@HOST@"),
         host.name,
+        old.get("host"),
     );
-    draft.publishers(old.get("item_publisher").flag());
+    draft.publishers(old.get("item_publisher"), old.get("item_publisher").flag());
     draft.node_types(old.get("plugins"));
     draft.node_defaults(old.get("default_node_config"), "open");
     host.rule(old.get("access_createnode"), "all")

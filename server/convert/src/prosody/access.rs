@@ -3,6 +3,7 @@
 use super::Host;
 use crate::draft::Draft;
 use crate::note::Label;
+use crate::tree::Node;
 
 pub(super) fn refuse_restricted_roles(hosts: &[Host<'_>], draft: &mut Draft) {
     for host in hosts {
@@ -21,6 +22,40 @@ pub(super) fn refuse_restricted_roles(hosts: &[Host<'_>], draft: &mut Draft) {
                     "give these accounts ordinary rights",
                 ),
             }
+        }
+    }
+}
+
+/// `e2e_policy` rejects messages only in the mode "required". Otherwise it warns their senders.
+pub(super) fn refuse_required_encryption(all: &[Host<'_>], draft: &mut Draft) {
+    for host in all {
+        let modes = ["e2e_policy_chat", "e2e_policy_muc"].map(|name| host.option(name));
+        if host.has("e2e_policy") {
+            for mode in modes {
+                match mode.text().unwrap_or("optional") {
+                    "required" => draft.refuse_rule(
+                        mode,
+                        "rule for the encryption of messages",
+                        "allow all messages, or check them with `modules.filter`",
+                    ),
+                    "optional" => draft.note(
+                        host.module_entry("e2e_policy"),
+                        Label::Lost,
+                        "the sender of an unencrypted message gets no warning",
+                    ),
+                    _ => {}
+                }
+            }
+        }
+    }
+    // The other options are texts and exceptions.
+    let options = all
+        .iter()
+        .flat_map(|host| [host.root, host.own])
+        .flat_map(Node::children);
+    for option in options.filter(|option| option.name.starts_with("e2e_policy_")) {
+        if !option.was_read() && !option.is_invalid() {
+            draft.ignore(option);
         }
     }
 }

@@ -38,6 +38,13 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
         host.has_any(&["sasl2", "sasl2_bind2", "sasl2_sm", "sasl2_fast"]),
     );
     draft.set("auth.fast.enabled", host.has("sasl2_fast"));
+    if host.has("sasl2_fast") {
+        let lifetime = host.option("sasl2_fast_token_ttl").period();
+        draft.set(
+            "auth.fast.days",
+            lifetime.map_or(21, |seconds| seconds / 86_400),
+        );
+    }
     if host.has("limit_auth") {
         let option = |name, default| host.option(name).integer().unwrap_or(default);
         draft.set(

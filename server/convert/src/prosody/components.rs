@@ -55,11 +55,12 @@ pub(super) fn convert_services(
         let service = services.next();
         draft.enable(ours, service.is_some() | host.has_any(modules));
         if let Some(service) = service {
-            draft.service_domain(ours, service.name(), host.name());
+            draft.service_domain(ours, service.name(), host.name(), service.own);
             draft.set_some(
                 &format!("modules.{ours}.name"),
                 service.own.get("name").scalar(),
             );
+            draft.unevaluated(service.own.get("name"), &format!("modules.{ours}.name"));
             service.own.get("name").consume();
             convert(host, service, draft);
         } else if host.has_any(modules) {
@@ -108,14 +109,15 @@ fn convert_external_upload(host: &Host<'_>, upload: &Host<'_>, draft: &mut Draft
     draft.note_setting(
         "modules.upload",
         Label::ActionNeeded,
-        "Meerkat stores new files itself, in place of `http_upload_external`: check `enabled`, `base_url` and \
-         `expire_after_days`, and keep the old service for existing links",
+        "Meerkat stores new files itself, in place of `http_upload_external`, so clients must reach \
+         `listen.http`: check `base_url` and `expire_after_days`, and keep the old service for existing links",
     );
 }
 
 /// Prosody lets only administrators create nodes.
 fn convert_pubsub(_: &Host<'_>, pubsub: &Host<'_>, draft: &mut Draft) {
-    draft.publishers(pubsub.option("expose_publisher").scalar() == Some("true"));
+    let option = pubsub.option("expose_publisher");
+    draft.publishers(option, option.scalar() == Some("true"));
     draft.restrict_creation("pubsub");
 }
 

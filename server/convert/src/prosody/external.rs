@@ -15,7 +15,7 @@ pub(super) fn convert(hosts: &[Host<'_>], components: &[Host<'_>], draft: &mut D
             );
             continue;
         }
-        let name = component.name();
+        let name = &*draft.component_name(component.own);
         if !component.option("component_secret").is_set() {
             draft.refuse(
                 component.own,

@@ -3,7 +3,8 @@
 use crate::tree::Node;
 
 /// Modules, with one that they depend on. Prosody fails to load them if that one is disabled.
-const DEPENDENCIES: [(&str, &str); 11] = [
+const DEPENDENCIES: [(&str, &str); 12] = [
+    ("admin_adhoc", "adhoc"),
     ("bookmarks", "pep"),
     ("bosh", "http"),
     ("conversejs", "http"),

@@ -7,6 +7,7 @@ mod external;
 mod federation;
 mod groups;
 mod host;
+mod log;
 mod lua;
 mod modules;
 mod network;
@@ -46,9 +47,9 @@ pub fn convert(text: &str, file: &Path, environment: &Environment) -> Result<Dra
         let message = format!(
             "these variables are not set; if Prosody had any of them, supply them with --env-file: {names}"
         );
-        if draft.has_errors() {
-            draft.add_errors([Note::about_setting("environment", Label::Error, &message)]);
-        }
+        draft.hint(&format!(
+            "an error above may be due to the environment: {message}"
+        ));
         draft.note_setting("environment", Label::ActionNeeded, &message);
     }
     Ok(draft)
@@ -75,6 +76,7 @@ fn convert_sections(sections: &[Node], file: &Path) -> Result<Draft, ConvertErro
     let all = [hosts.as_slice(), &components].concat();
     network::convert(&global, &all, &directory_of(file), &mut draft);
     access::refuse_restricted_roles(&all, &mut draft);
+    access::refuse_required_encryption(&all, &mut draft);
     access::refuse_closed_hosts(&hosts, &mut draft);
     access::note_hosts_without_logins(&hosts, &mut draft);
     access::refuse_isolated_components(&hosts, &components, &mut draft);
@@ -127,29 +129,7 @@ fn convert_general(global: &Host<'_>, hosts: &[Host<'_>], draft: &mut Draft) {
             draft.admin(jid, admin);
         }
     }
+    draft.admin_commands(hosts.iter().any(|host| host.has("admin_adhoc")));
     draft.old_database(global.option("data_path"));
-    convert_log(global.option("log"), draft);
-}
-
-fn convert_log(log: &Node, draft: &mut Draft) {
-    let is_kept = |sink: &&Node| sink.get("filename").or(sink).scalar() != Some("/dev/null");
-    let sinks = Vec::from_iter(log.items().iter().filter(is_kept));
-    let is_logged = |level: &&str| {
-        sinks.iter().any(|sink| {
-            let levels = sink.get("levels");
-            sink.name == *level
-                || levels.texts().contains(level)
-                || (*level == "info" && sink.name.is_empty() && !levels.is_set())
-        })
-    };
-    let is_silent = log.is_set() && sinks.is_empty();
-    let level = ["debug", "info", "warn", "error"]
-        .into_iter()
-        .find(is_logged);
-    draft.log_level(level.unwrap_or(if is_silent { "none" } else { "info" }));
-    draft.note(
-        log,
-        Label::Changed,
-        "Meerkat writes no log files; the service manager collects its output",
-    );
+    log::convert(global.option("log"), hosts, draft);
 }

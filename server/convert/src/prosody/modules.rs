@@ -6,7 +6,7 @@ use crate::note::Label;
 use crate::tree::Node;
 
 /// Modules whose features Meerkat always has.
-const BUILT_IN: [&str; 19] = [
+const BUILT_IN: [&str; 18] = [
     "account_activity",
     "adhoc",
     "admin_adhoc",
@@ -23,7 +23,6 @@ const BUILT_IN: [&str; 19] = [
     "s2s",
     "s2s_bidi",
     "saslauth",
-    "server_contact_info",
     "tls",
     "vcard4",
 ];
@@ -55,8 +54,7 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
         draft.enable(module, host.has_any(names));
     }
     draft.enable("offline", !host.disables("offline"));
-    draft.enable("inbox", false);
-    draft.enable("muc_light", false);
+    draft.set("modules.devices.keep_names", host.has("client_management"));
     let hibernation = host
         .option("smacks_hibernation_time")
         .period()
@@ -82,9 +80,7 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
             host.option("push_max_hibernation_timeout").period(),
         );
     }
-    for role in host.option("contact_info").items() {
-        draft.contact_addresses(&role.name, role);
-    }
+    convert_contacts(host, draft);
     if host.has("uptime") && !host.has("lastactivity") {
         draft.note(host.module_entry("uptime"), Label::Stricter, "`modules.last_activity` is off, because it also tells contacts when a user was last online");
     }
@@ -100,6 +96,19 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
     if host.has_any(&["external_services", "turn_external"]) {
         super::components::require_whole_domain(host, host, "external_service_access", draft);
         convert_external_services(host, draft);
+    }
+}
+
+fn convert_contacts(host: &Host<'_>, draft: &mut Draft) {
+    let roles = host.option("contact_info");
+    if !host.has("server_contact_info") {
+        let message =
+            "these addresses were not published, because `server_contact_info` is not loaded";
+        return draft.note(roles, Label::NotUsed, message);
+    }
+    draft.unevaluated(roles, "modules.contact");
+    for role in roles.items() {
+        draft.contact_addresses(&role.name, role);
     }
 }
 
@@ -191,7 +200,12 @@ fn convert_web(host: &Host<'_>, draft: &mut Draft) {
         if option.flag() {
             draft.note(
                 option,
-                Label::Changed,
+                // LDAP has no other mechanism than PLAIN, which needs TLS.
+                if host.authentication() == "ldap" {
+                    Label::ActionNeeded
+                } else {
+                    Label::Changed
+                },
                 "the proxy must be in `trusted_proxies`, and send X-Forwarded-Proto",
             );
         }

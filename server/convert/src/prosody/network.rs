@@ -44,13 +44,6 @@ pub(super) fn convert(global: &Host<'_>, all: &[Host<'_>], directory: &Path, dra
             draft,
         );
     }
-    if draft.list("tls.certificates").is_empty() {
-        draft.note_setting(
-            "tls.certificates",
-            Label::ActionNeeded,
-            "no certificate was found; the default is a self-signed one",
-        );
-    }
     if all.iter().any(|host| host.has("http_openmetrics")) {
         draft.push("listen.metrics", Entry::default().with("ip", "127.0.0.1"));
         draft.note_setting(

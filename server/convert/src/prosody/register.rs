@@ -1,7 +1,7 @@
 //! Registration and invitations.
 
 use super::Host;
-use crate::access::{Audience, Rule};
+use crate::access::{Audience, Pattern, Rule};
 use crate::draft::Draft;
 use crate::note::Label;
 
@@ -78,6 +78,14 @@ fn convert_invites(host: &Host<'_>, has_invites: bool, draft: &mut Draft) {
             "admins"
         };
         draft.set("modules.invites.who", who);
+        if !host.has("invites_adhoc") {
+            draft.note_setting(
+                "modules.invites",
+                Label::Changed,
+                "users can create invitations that only add a contact",
+            );
+        }
+        draft.unevaluated(host.option("site_name"), "modules.invites.site_name");
         draft.set_some(
             "modules.invites.site_name",
             host.option("site_name").scalar(),
@@ -157,13 +165,18 @@ fn convert_reserved_names(host: &Host<'_>, can_register: bool, draft: &mut Draft
             "names that only look like `modules.register.reserved_names` can be registered",
         );
     }
-    for patterns in ["matching", "require"].map(option) {
-        if !patterns.texts().is_empty() {
-            draft.refuse_rule(
-                patterns,
-                "patterns for names",
-                "allow all names except `block_registrations_users`",
-            );
+    for source in option("matching").items() {
+        match source.text().map(Pattern::of_lua) {
+            Some(Some(pattern)) => draft.deny_names("register", &pattern, source),
+            Some(None) => draft.refuse_pattern("register", source),
+            None => {}
+        }
+    }
+    for source in option("require").items() {
+        match source.text().map(Pattern::of_lua) {
+            Some(Some(pattern)) => draft.require_names("register", &[pattern], source),
+            Some(None) => draft.refuse_pattern("register", source),
+            None => {}
         }
     }
 }

@@ -129,7 +129,6 @@ fn convert_defaults(muc: &Host<'_>, draft: &mut Draft) {
 }
 
 fn convert_archive(host: &Host<'_>, muc: &Host<'_>, draft: &mut Draft) {
-    const KEY: &str = "modules.mam.retention_days";
     if !muc.has_room_archive(draft) {
         let has_module = host.has_archive(draft);
         return draft.rooms_without_archives(muc.name(), has_module);
@@ -144,27 +143,16 @@ fn convert_archive(host: &Host<'_>, muc: &Host<'_>, draft: &mut Draft) {
         );
     }
     draft.set("modules.muc.archive", by_default || all_rooms.flag());
-    let mut days = muc.retention_days("muc_log_expires_after");
-    if host.has_archive(draft) {
-        let account_days = host.retention_days("archive_expires_after");
-        if account_days != days {
-            let shorter = if days < account_days { muc } else { host };
-            let message = format!(
-                "the messages of {} had the shorter period ({}); accounts and rooms now share the longer one",
-                shorter.name(),
-                days.min(account_days)
-            );
-            draft.note_setting(KEY, Label::LessPrivate, &message);
-        }
-        days = days.max(account_days);
-    } else {
+    let days = muc.retention_days("muc_log_expires_after");
+    draft.optional_limit("modules.muc.retention_days", days);
+    if !host.has_archive(draft) {
         draft.enable("mam", true);
         draft.set("modules.mam.default", "never");
+        draft.optional_limit("modules.mam.retention_days", days);
         let message = format!(
             "rooms need this module, so the users of {} can turn on their own archives",
             host.name()
         );
         draft.note_setting("modules.mam", Label::LessPrivate, &message);
     }
-    draft.optional_limit(KEY, days);
 }

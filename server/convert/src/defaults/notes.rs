@@ -1,0 +1,197 @@
+//! The notes for the defaults that stay in effect after a conversion.
+
+use meerkat_config::{Archiving, AuthBackend, Config, HttpTls, Mechanism};
+
+use crate::draft::Draft;
+use crate::note::Label;
+
+pub(super) fn admin_listener(_: &Config, draft: &mut Draft) {
+    if draft.get("listen.admin").is_none() {
+        draft.note_setting(
+            "listen.admin",
+            Label::Changed,
+            "127.0.0.1:5551 serves the admin API and the console to callers with a token",
+        );
+    }
+}
+
+pub(super) fn session_tickets(_: &Config, draft: &mut Draft) {
+    draft.note_setting(
+        "tls.session_tickets",
+        Label::Changed,
+        "clients can resume TLS sessions with tickets",
+    );
+}
+
+/// MongooseIM and ejabberd offer PLAIN over unencrypted WebSocket and BOSH, where a proxy often
+/// terminates TLS.
+pub(super) fn plain_needs_tls(result: &Config, draft: &mut Draft) {
+    let modules = &result.modules;
+    let is_unencrypted = (modules.websocket.enabled || modules.bosh.enabled)
+        && !modules.websocket.require_tls
+        && result.listen.http.iter().any(|it| it.tls == HttpTls::None);
+    let has_only_plain = (result.general.hosts.iter()).any(|host| {
+        result.auth_backend(host) != AuthBackend::Anonymous
+            && result.mechanisms(host) == [Mechanism::Plain]
+    });
+    if is_unencrypted && !result.auth.plain_without_tls {
+        draft.note_setting(
+            "listen.http",
+            if has_only_plain {
+                Label::ActionNeeded
+            } else {
+                Label::Stricter
+            },
+            "PLAIN needs TLS; a proxy that terminates it must be in `trusted_proxies`, \
+             and send X-Forwarded-Proto",
+        );
+    }
+}
+
+pub(super) fn pages(result: &Config, draft: &mut Draft) {
+    const KEY: &str = "modules.devices.account_page";
+    if result.listen.http.is_empty() {
+        return;
+    }
+    draft.note_setting(
+        "listen.http",
+        Label::Changed,
+        "each listener also serves host-meta, and a front page with the server's name",
+    );
+    if !result.has_account_page() {
+        return;
+    }
+    if result.c2s.denied_accounts.is_empty() {
+        let message = "users can sign in at /account/, and see their devices and data";
+        draft.note_setting(KEY, Label::Changed, message);
+    } else {
+        let message = "users can sign in at /account/, also those in `c2s.denied_accounts`";
+        draft.note_setting(KEY, Label::MoreOpen, message);
+    }
+}
+
+pub(super) fn device_list(result: &Config, draft: &mut Draft) {
+    let days = result.modules.devices.forget_days;
+    let message = format!("the time of each device's last login is kept for {days} days");
+    draft.note_setting("modules.devices.forget_days", Label::Changed, &message);
+}
+
+/// Clients name their devices only in SASL2 (XEP-0388 section 2.3).
+pub(super) fn device_names(result: &Config, draft: &mut Draft) {
+    if result.auth.sasl2 {
+        draft.note_setting(
+            "modules.devices.keep_names",
+            Label::LessPrivate,
+            "the names of each account's devices and apps are stored",
+        );
+    }
+}
+
+pub(super) fn saved_messages(result: &Config, draft: &mut Draft) {
+    let archives_all = result.modules.mam.enabled
+        && result.modules.mam.default == Archiving::Always
+        && (result.general.hosts.iter())
+            .all(|host| result.default_archiving(host) == Archiving::Always);
+    draft.note_setting(
+        "messages.save",
+        if archives_all {
+            Label::Changed
+        } else {
+            Label::LessPrivate
+        },
+        "a message that is not archived is also written to disk until it is delivered; \
+         \"unless-delivered\" avoids that",
+    );
+}
+
+pub(super) fn unsaved_messages(draft: &mut Draft) {
+    draft.note_setting(
+        "messages.save",
+        Label::Changed,
+        "as before, a message that is not archived reaches online users without being written to \
+         disk, so a crash can lose it; remove this key to save every message first",
+    );
+}
+
+pub(super) fn federation_security(_: &Config, draft: &mut Draft) {
+    if draft.is_federated() {
+        draft.note_setting(
+            "s2s",
+            Label::Stricter,
+            "other servers must use TLS, and those in a private network need `private_addresses`",
+        );
+    }
+}
+
+pub(super) fn federation_queue(result: &Config, draft: &mut Draft) {
+    let stores_messages = result.modules.offline.enabled || result.modules.mam.enabled;
+    if draft.is_federated() {
+        draft.note_setting(
+            "s2s.wait_hours",
+            if stores_messages {
+                Label::Changed
+            } else {
+                Label::LessPrivate
+            },
+            "a message to another server is kept on disk until that server takes it, for up to a day",
+        );
+    }
+}
+
+pub(super) fn anonymous_reach(result: &Config, draft: &mut Draft) {
+    if result.uses_auth_backend(AuthBackend::Anonymous) {
+        draft.note_setting(
+            "auth.anonymous.may_reach",
+            Label::Stricter,
+            "anonymous users reach only their own domain and its rooms; list any other services here",
+        );
+    }
+}
+
+pub(super) fn room_succession(result: &Config, draft: &mut Draft) {
+    if result.modules.muc.enabled {
+        draft.note_setting(
+            "modules.muc.replace_deleted_owners",
+            Label::MoreOpen,
+            "when a room's only owner is deleted, an admin or a member of the room takes over",
+        );
+    }
+}
+
+pub(super) fn occupant_ids(result: &Config, draft: &mut Draft) {
+    if result.modules.muc.enabled {
+        draft.note_setting(
+            "modules.muc",
+            Label::Changed,
+            "each occupant has a stable ID (XEP-0421), which links the nicknames that it uses in a room",
+        );
+    }
+}
+
+/// Without federation, the old server could not notify a service that a user chose.
+pub(super) fn web_push(result: &Config, draft: &mut Draft) {
+    if result.modules.push.enabled {
+        let label = if draft.is_federated() {
+            Label::Changed
+        } else {
+            Label::MoreOpen
+        };
+        draft.note_setting(
+            "modules.push",
+            label,
+            "apps can also register public Web Push endpoints, to which the server sends requests",
+        );
+    }
+}
+
+/// MongooseIM's credentials always last an hour.
+pub(super) fn turn_credentials(result: &Config, draft: &mut Draft) {
+    let services = &result.modules.external_services.services;
+    if services.iter().any(|service| service.secret.is_some()) {
+        draft.note_setting(
+            "modules.external_services.hours",
+            Label::MoreOpen,
+            "TURN credentials are valid for a week instead of an hour",
+        );
+    }
+}
