@@ -1,6 +1,9 @@
 // The client of the HTTP API. The console has no other way to reach the server.
 
-/** @import { Lists, Results } from "./types.js" */
+import { SITE } from "./site.js";
+import { LANGUAGE, t } from "./texts.js";
+
+/** @import { Lists, Results, Streams } from "./types.js" */
 
 /** @typedef {Record<string, unknown>} Arguments */
 /**
@@ -9,9 +12,11 @@
  */
 
 // The path is relative, so that a reverse proxy can add a prefix.
-const BASE = "../v1/";
+const BASE = SITE ? "v1/" : "../v1/";
 // `doctor` and certificate orders wait for other hosts.
 const TIMEOUT_MS = 180_000;
+// A command that reports its progress may search all archives.
+const PROGRESS_TIMEOUT_MS = 3_600_000;
 
 let authorization = "";
 let unauthorized = () => {};
@@ -69,29 +74,29 @@ export async function list(command, args = {}) {
 }
 
 /**
+ * Runs a command that reports its progress in JSON lines, and returns its last item.
+ * @template {keyof Streams} Command
+ * @param {Command} command
+ * @param {Arguments} args
+ * @returns {Promise<Streams[Command]>}
+ */
+export async function finish(command, args) {
+  const { text, status } = await send(command, args, PROGRESS_TIMEOUT_MS);
+  const { item, error } = parse(text.trim().split("\n").at(-1) ?? "", status);
+  if (error) throw new ApiError(String(error.code), String(error.message));
+  if (!item?.done) throw new ApiError("unreachable", t("The connection was interrupted. Try again."));
+  return item;
+}
+
+/**
  * Sends a POST request with the arguments, or a GET request if there are none.
  * @param {string} path
  * @param {Arguments} [args]
  * @returns {Promise<unknown>}
  */
 export async function request(path, args) {
-  const sentWith = authorization;
-  const response = await fetch(BASE + path, {
-    method: args ? "POST" : "GET",
-    headers: { Authorization: sentWith, ...(args && { "Content-Type": "application/json" }) },
-    body: args && JSON.stringify(args),
-    signal: AbortSignal.timeout(TIMEOUT_MS),
-  }).catch(failToReach);
-  const text = await response.text().catch(failToReach);
-  if (response.status === 401 && sentWith === authorization) unauthorized();
-  let body;
-  try {
-    body = JSON.parse(text);
-  } catch {
-    throw new ApiError("unavailable", `The server or a proxy answered with the status ${response.status} and no JSON.`);
-  }
-  if (!response.ok) throw new ApiError(String(body?.code), String(body?.message ?? `status ${response.status}`));
-  return body;
+  const { text, status } = await send(path, args, TIMEOUT_MS);
+  return parse(text, status);
 }
 
 /**
@@ -113,7 +118,62 @@ export function fallback(value, ...codes) {
  */
 export function messageOf(error) {
   const message = error instanceof Error ? error.message : String(error);
-  return message.replace(/^[a-z](?=[a-z]* )/, (letter) => letter.toUpperCase());
+  return translationOf(error) ?? message.replace(/^[a-z](?=[a-z]* )/, (letter) => letter.toUpperCase());
+}
+
+/**
+ * Describes a refusal by its code, because the server's messages are English. Returns null if there is no need.
+ * @param {unknown} error
+ */
+export function translationOf(error) {
+  if (LANGUAGE === "en" || !(error instanceof ApiError) || error.code === "unreachable") return null;
+  const isTemporary = ["busy", "unavailable"].includes(error.code);
+  if (isTemporary) return t("The server cannot do this at the moment. Try again later.");
+  return {
+    badAddress: t("This name or address is invalid. Use letters, digits, dots or hyphens, without spaces."),
+    badPassword: t("This password cannot be used. Choose another one."),
+    disabled: t("This function is disabled on this server."),
+    exists: t("That name is taken."),
+    forbidden: t("You do not have the right to do this here."),
+    limit: t("A limit of the server was reached."),
+    notAllowed: t("This is not possible for this account."),
+    notFound: t("This does not exist, or no longer."),
+    notServed: t("This domain does not belong to this server."),
+    unauthorized: t("Your session has ended. Sign in again."),
+  }[error.code] ?? t("The server refused this. Check your entries, or try again later.");
+}
+
+/**
+ * Returns the body of a successful response.
+ * @param {string} path
+ * @param {Arguments | undefined} args
+ * @param {number} timeoutMs
+ */
+async function send(path, args, timeoutMs) {
+  const sentWith = authorization;
+  const response = await fetch(BASE + path, {
+    method: args ? "POST" : "GET",
+    headers: { Authorization: sentWith, ...(args && { "Content-Type": "application/json" }) },
+    body: args && JSON.stringify(args),
+    signal: AbortSignal.timeout(timeoutMs),
+  }).catch(failToReach);
+  const [text, status] = [await response.text().catch(failToReach), response.status];
+  if (status === 401 && sentWith === authorization) unauthorized();
+  if (response.ok) return { text, status };
+  const body = parse(text, status);
+  throw new ApiError(String(body?.code), String(body?.message ?? `status ${status}`));
+}
+
+/**
+ * @param {string} text
+ * @param {number} status
+ */
+function parse(text, status) {
+  try {
+    return JSON.parse(text);
+  } catch {
+    throw new ApiError("unavailable", `The server or a proxy answered with the status ${status} and no JSON.`);
+  }
 }
 
 /**
@@ -122,5 +182,5 @@ export function messageOf(error) {
  */
 function failToReach(error) {
   const isTimeout = error instanceof DOMException && error.name === "TimeoutError";
-  throw new ApiError("unreachable", isTimeout ? "The server did not answer in time." : "The server is unreachable.");
+  throw new ApiError("unreachable", isTimeout ? t("The server did not answer in time.") : t("The server is unreachable."));
 }

@@ -1,7 +1,8 @@
 // The domains that the caller can see.
 
 import { call, list } from "./api.js";
-import { caller } from "./session.js";
+import { caller, may } from "./session.js";
+import { SITE } from "./site.js";
 
 /** @import { Domain } from "./types.js" */
 
@@ -22,9 +23,10 @@ export async function loadDomains() {
 /** Returns the names of the enabled domains. They are cached, because listing domains counts their accounts. */
 export async function domainNames() {
   const own = caller().domains;
-  if (own) return own;
-  if (!names) await loadDomains();
-  return names ?? [];
+  if (!own && SITE && !may("domain/list")) return [SITE.domain];
+  if (!own && !names) await loadDomains();
+  // The first domain is the default of lists and forms.
+  return (own ?? names ?? []).toSorted((one, other) => Number(other === SITE?.domain) - Number(one === SITE?.domain));
 }
 
 /** Returns the domains with the names of their services, from the same cache. */
@@ -44,6 +46,15 @@ export function forgetDomains() {
  */
 export async function inAllDomains(load) {
   return (await Promise.all((caller().domains ?? [undefined]).map(load))).flat();
+}
+
+/**
+ * Returns the username of an account in the site's own domain, and any other JID in full.
+ * @param {string} jid
+ */
+export function shortName(jid) {
+  const { local, domain, resource } = splitJid(jid);
+  return local && !resource && domain === SITE?.domain ? local : jid;
 }
 
 /** @param {string} jid */

@@ -1,11 +1,14 @@
 // Formats numbers, sizes and times.
 
-const LOCALE = "en";
+import { LANGUAGE, LOCALE, t } from "./texts.js";
+
 const DECIMAL = new Intl.NumberFormat(LOCALE, { maximumFractionDigits: 1 });
 const COMPACT = new Intl.NumberFormat(LOCALE, { notation: "compact", maximumFractionDigits: 1 });
 const RELATIVE = new Intl.RelativeTimeFormat(LOCALE);
-const ABSOLUTE = new Intl.DateTimeFormat(undefined, { dateStyle: "medium", timeStyle: "medium" });
-const BYTE_UNITS = ["B", "KiB", "MiB", "GiB", "TiB"];
+const ABSOLUTE = new Intl.DateTimeFormat(LOCALE, { dateStyle: "medium", timeStyle: "medium" });
+const TO_THE_MINUTE = new Intl.DateTimeFormat(LOCALE, { dateStyle: "medium", timeStyle: "short" });
+const LIST = new Intl.ListFormat(LOCALE);
+const BYTE_UNITS = LANGUAGE === "fr" ? ["o", "Kio", "Mio", "Gio", "Tio"] : ["B", "KiB", "MiB", "GiB", "TiB"];
 /** @type {[Intl.RelativeTimeFormatUnit, number][]} */
 const TIME_UNITS = [["year", 31_536_000], ["month", 2_592_000], ["day", 86_400], ["hour", 3_600], ["minute", 60], ["second", 1]];
 
@@ -27,7 +30,7 @@ export function bytes(value) {
 
 /**
  * @param {number} count
- * @param {string} noun A noun with a regular plural.
+ * @param {string} noun An English noun with a regular plural. Translated pages use `plural`.
  */
 export function counted(count, noun) {
   return `${number(count)} ${noun}${count === 1 ? "" : "s"}`;
@@ -36,13 +39,13 @@ export function counted(count, noun) {
 /** @param {number} seconds */
 export function duration(seconds) {
   const [unit, length] = unitOf(seconds);
-  return counted(Math.round(seconds / length), unit);
+  return Math.round(seconds / length).toLocaleString(LOCALE, { style: "unit", unit, unitDisplay: "long" });
 }
 
 /** @param {string} time */
 export function relativeTime(time) {
   const seconds = (Date.parse(time) - Date.now()) / 1000;
-  if (seconds > -60 && seconds < 10) return "just now";
+  if (seconds > -60 && seconds < 10) return t("just now");
   const [unit, length] = unitOf(Math.abs(seconds));
   return RELATIVE.format(Math.round(seconds / length), unit);
 }
@@ -50,6 +53,16 @@ export function relativeTime(time) {
 /** @param {string} time */
 export function absoluteTime(time) {
   return ABSOLUTE.format(new Date(time));
+}
+
+/** @param {string} time */
+export function timeToTheMinute(time) {
+  return TO_THE_MINUTE.format(new Date(time));
+}
+
+/** @param {string[]} names */
+export function enumeration(names) {
+  return LIST.format(names);
 }
 
 /**

@@ -1,7 +1,8 @@
 // The signed-in caller. Credentials stay in this tab's sessionStorage and are sent as a header, so there is no cookie
-// with which another site could forge a request.
+// with which another site could forge a request. On the users' site, they stay in memory.
 
 import { ApiError, request, setAuthorization } from "./api.js";
+import { SITE } from "./site.js";
 
 /** @import { Caller } from "./types.js" */
 
@@ -68,5 +69,5 @@ async function signIn(authorization) {
     if (error instanceof ApiError && error.code === "unauthorized") signOut();
     throw error;
   }
-  sessionStorage.setItem(STORAGE_KEY, authorization);
+  if (!SITE) sessionStorage.setItem(STORAGE_KEY, authorization);
 }

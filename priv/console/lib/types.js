@@ -29,6 +29,7 @@
  *   "server/status": Status,
  *   "session/countSessions": number,
  *   "session/kickUserSession": {kicked: boolean, message: string},
+ *   "stat/usage": Usage,
  *   "token/create": {name: string, token: string},
  *   "vcard/getVcard": Vcard,
  * } & Record<UnusedResult, unknown>} Results
@@ -64,7 +65,8 @@
  *   "muc_light/listRooms": {jid: string, name: string, subject: string, usersNumber: number},
  *   "offline/listMessages": {timestamp: string, from: string | null, body: string | null},
  *   "report/list": Report,
- *   "roster/listContacts": {jid: string, name: string, groups: string[], subscription: string, ask: string},
+ *   "roster/listContacts": {jid: string, name: string, groups: string[], subscription: string, ask: string,
+ *     fromGroup?: boolean},
  *   "s2s/list": Stream,
  *   "s2s/status": Stream,
  *   "server/counters": {node: string, counters: Counters | null},
@@ -80,11 +82,16 @@
  */
 
 /**
+ * The commands that report their progress, with the type of its items.
+ * @typedef {{"message/removeByAuthor": {messages: number}}} Streams
+ */
+
+/**
  * @typedef {{name: string, role: string, domains: string[] | null, commands: string[]}} Caller
  *
  * @typedef {{
  *   jid: string, created: string, banned: boolean, banReason: string | null, sessions: number, lastLogout: string | null,
- *   limits?: {reach: string, group: string | null}[],
+ *   limits?: {reach: string, group: string | null}[], admin?: boolean, name?: string,
  * }} Account
  *
  * @typedef {{
@@ -140,7 +147,7 @@
  *
  * @typedef {{
  *   id: string, domain: string, inviter: string | null, username: string | null, registers: boolean, expires: string,
- *   uses: number, groups: string[], resetsPassword: boolean,
+ *   uses: number, groups: string[], resetsPassword: boolean, note?: string, created?: string,
  * }} Invitation
  *
  * @typedef {{
@@ -191,6 +198,11 @@
  *   name: string, file: string, size: number, contentType: string | null, created: string, expires: string | null,
  *   stored: boolean,
  * }} Upload
+ *
+ * @typedef {{
+ *   accounts: number, activeUsers: {day: number, week: number, month: number}, databaseBytes: number | null,
+ *   uploadBytes: number, uploadLimitBytes: number | null, diskFreeBytes: number | null, lastBackup?: string | null,
+ * }} Usage
  *
  * @typedef {{formattedName?: string, nickname?: string[], email?: {userId?: string, tags?: string[]}[]}} Vcard
  */

@@ -1,15 +1,16 @@
 // The dialogs that create and change accounts.
 
 import { call } from "../lib/api.js";
-import { splitJid } from "../lib/domains.js";
 import { h } from "../lib/dom.js";
+import { shortName, splitJid } from "../lib/domains.js";
 import { href, navigate } from "../lib/router.js";
+import { LOCALE, t } from "../lib/texts.js";
 import { ask, show } from "../ui/dialog.js";
-import { checkbox, newPasswordField, selectField, textArea, textField } from "../ui/fields.js";
-import { linkDetails } from "./invitations.js";
+import { checkbox, domainField, newPasswordField, radioField, selectField, textArea, textField } from "../ui/fields.js";
+import { linkSharing } from "../ui/link-sharing.js";
+import { inEnglish, withCode } from "../ui/parts.js";
 
-/** @type {import("../ui/fields.js").Choice[]} */
-const BAN_SECONDS = [["0", "Until lifted"], ["3600", "1 hour"], ["86400", "1 day"], ["604800", "7 days"], ["2592000", "30 days"]];
+/** @import { Values } from "../ui/form.js" */
 
 /**
  * @param {string[]} domains
@@ -17,13 +18,14 @@ const BAN_SECONDS = [["0", "Until lifted"], ["3600", "1 hour"], ["86400", "1 day
  */
 export function createAccount(domains, domain) {
   ask({
-    title: "New account",
+    title: t("New account"),
     fields: [
-      textField("username", "Username", { hint: "The part of the address before the @." }),
-      selectField("domain", "Domain", domains, { value: domain }),
-      newPasswordField("password", "Password"),
+      textField("username", t("Username"), { hint: t("The part of the address before the @.") }),
+      domainField(domains, domain),
+      newPasswordField("password", t("Password")),
     ],
-    submit: "Create account",
+    submit: t("Create account"),
+    done: t("The account was created"),
     async run(value) {
       const args = { username: value("username").trim(), domain: value("domain"), password: value("password") };
       const created = await call("account/registerUser", args);
@@ -42,7 +44,7 @@ export function announce(domains, domain) {
     title: "Announcement",
     description: "All accounts of the domain that are online receive this message. It is not stored for the others.",
     fields: [
-      selectField("domain", "Domain", domains, { value: domain }),
+      domainField(domains, domain),
       textArea("body", "Message", { attributes: { rows: 6, spellcheck: "true", autocapitalize: "sentences" } }),
     ],
     submit: "Send announcement",
@@ -50,75 +52,90 @@ export function announce(domains, domain) {
   });
 }
 
-/** @param {string} user */
-export function changePassword(user) {
+/**
+ * One dialog for a forgotten password, a lost phone and a stolen account.
+ * @param {string} user
+ */
+export function resetPassword(user) {
+  const method = radioField("method", t("New password"), [
+    ["link", t("Send a link"), t("The user chooses the new password.")],
+    ["password", t("Set it myself"), t("The old password stops working at once.")],
+  ]);
+  const password = newPasswordField("password", t("New password"), { isOptional: true });
+  password.querySelector("label .muted")?.remove();
+  password.hidden = true;
+  method.addEventListener("change", ({ target }) =>
+    (password.hidden = !(target instanceof HTMLInputElement && target.value === "password")));
   ask({
-    title: "Change password",
-    description: `The old password of ${user} stops working at once, and its sessions are closed.`,
-    fields: newPasswordField("password", "New password"),
-    submit: "Change password",
-    run: (value) => call("account/changeUserPassword", { user, newPassword: value("password") }),
-  });
-}
-
-/** @param {string} user */
-export function createResetLink(user) {
-  ask({
-    title: "Password reset link",
-    description: `With this link, ${user} chooses a new password. The present one works until then.`,
-    submit: "Create link",
-    async run() {
-      const link = await call("invite/resetPassword", { user, qr: true });
-      return () => show("Send this link to the user", ...linkDetails(link, "Valid once,"));
-    },
-  });
-}
-
-/** @param {string} user */
-export function recover(user) {
-  const password = newPasswordField("password", "New password", {
-    isOptional: true,
-    hint: "Leave it empty only if LDAP or another backend manages the password. Change it there first.",
-  });
-  const section = (/** @type {string} */ title, /** @type {string[]} */ lines) =>
-    [h("h3", {}, title), h("ul", {}, ...lines.map((line) => h("li", {}, line)))];
-  ask({
-    title: "Recover account",
-    description: `${user} loses all sessions, tokens, devices, push registrations, invitations and upload slots. `
-      + "Its contacts, rooms and data are kept.",
-    fields: [password, checkbox("resetLink", "Let the user choose the password", { hint: "You get a link to pass on." })],
-    submit: "Recover account",
-    isDestructive: true,
+    title: t("Reset password"),
+    description: t("{name} keeps all contacts and messages.", { name: shortName(user) }),
+    fields: [method, password, checkbox("recover", t("A device is lost, or someone else has access"), {
+      hint: t("Logs all devices out now, and cancels their notifications and the account's invitations."),
+    })],
+    submit: t("Continue"),
+    done: t("The password was changed"),
     async run(value) {
-      const choice = value("resetLink") ? { resetLink: true } : { password: value("password") || null };
-      const { message, review, notEnded, resetLink } = await call("account/recover", { user, ...choice });
-      return () => show("Account recovered", h("p", {}, message), ...(resetLink ? linkDetails(resetLink, "Valid once,") : []),
-        ...section("Review", review), ...section("Not ended", notEnded));
+      const isByLink = value("method") === "link";
+      // Without a password, the server recovers only an account whose password LDAP or another backend manages.
+      if (value("recover")) return recover(user, isByLink ? { resetLink: true } : { password: value("password") || null });
+      if (!isByLink) return call("account/changeUserPassword", { user, newPassword: value("password") });
+      const link = await call("invite/resetPassword", { user, qr: true });
+      return () => show(t("Send this link to {name}", { name: shortName(user) }), ...linkSharing(link));
     },
   });
 }
 
 /**
  * @param {string} user
- * @param {string} [reason]
+ * @param {{resetLink: true} | {password: string | null}} newPassword
  */
-export function ban(user, reason) {
+async function recover(user, newPassword) {
+  const { message, review, notEnded, resetLink } = await call("account/recover", { user, ...newPassword });
+  const section = (/** @type {string} */ title, /** @type {string[]} */ lines) =>
+    [h("h3", {}, title), h("ul", {}, ...lines.map((line) => h("li", {}, withCode(line))))];
+  return () => show(t("All devices were logged out"), ...(resetLink ? linkSharing(resetLink) : []),
+    inEnglish(h("p", {}, message), section("Review", review), section("Not ended", notEnded)));
+}
+
+/**
+ * @param {string} user
+ * @param {{reason?: string, fields?: HTMLElement[], afterwards?: (value: Values) => Promise<string>}} [options]
+ *   `afterwards` acts on the further fields, and returns a sentence for the confirmation.
+ */
+export function ban(user, { reason, fields = [], afterwards } = {}) {
+  const name = shortName(user);
+  const durations = [3_600, 86_400, 604_800, 2_592_000].map((seconds) =>
+    /** @type {[string, string]} */ ([String(seconds), banDuration(seconds)]));
   ask({
-    title: "Ban account",
-    description: `${user} is disconnected and can no longer log in. Its data is kept, and you can lift the ban later.`,
-    fields: [textField("reason", "Reason", { value: reason }), selectField("seconds", "Duration", BAN_SECONDS)],
-    submit: "Ban account",
+    title: t("Ban account"),
+    description: t("{name} is disconnected and can no longer log in. You can lift the ban later.", { name }),
+    fields: [
+      ...fields,
+      textField("reason", t("Reason"), { value: reason }),
+      selectField("seconds", t("Duration"), [["0", t("Until lifted")], ...durations]),
+    ],
+    submit: t("Ban account"),
     isDestructive: true,
-    run: (value) => call("account/banUser", { user, reason: value("reason"), seconds: Number(value("seconds")) || null }),
+    async run(value) {
+      await call("account/banUser", { user, reason: value("reason"), seconds: Number(value("seconds")) || null });
+      return `${t("{name} was banned.", { name })} ${(await afterwards?.(value)) ?? ""}`;
+    },
   });
+}
+
+/** @param {number} seconds */
+function banDuration(seconds) {
+  const [unit, length] = seconds < 86_400 ? ["hour", 3_600] : ["day", 86_400];
+  return (seconds / length).toLocaleString(LOCALE, { style: "unit", unit, unitDisplay: "long" });
 }
 
 /** @param {string} user */
 export function unban(user) {
   ask({
-    title: "Lift ban",
-    description: `${user} can log in again.`,
-    submit: "Lift ban",
+    title: t("Lift ban"),
+    description: t("{name} can log in again.", { name: shortName(user) }),
+    submit: t("Lift ban"),
+    done: t("The ban was lifted"),
     run: () => call("account/unbanUser", { user }),
   });
 }
@@ -126,10 +143,11 @@ export function unban(user) {
 /** @param {string} user */
 export function deleteAccount(user) {
   ask({
-    title: "Delete account",
-    description: "The account is deleted with its contacts, messages and files. This cannot be undone.",
-    typeToConfirm: user,
-    submit: "Delete account",
+    title: t("Delete account"),
+    description: t("The account is deleted with its contacts, messages and files. This cannot be undone."),
+    typeToConfirm: shortName(user),
+    submit: t("Delete account"),
+    done: t("The account was deleted"),
     isDestructive: true,
     async run() {
       const deleted = await call("account/removeUser", { user });

@@ -2,6 +2,8 @@
 
 import { call, fallback } from "../lib/api.js";
 import { fill, h } from "../lib/dom.js";
+import { may } from "../lib/session.js";
+import { t } from "../lib/texts.js";
 import { ask } from "../ui/dialog.js";
 import { textField } from "../ui/fields.js";
 import { emptyLine, loader } from "../ui/loader.js";
@@ -12,13 +14,13 @@ import { button, card, facts, muted } from "../ui/parts.js";
 /** @param {string} user */
 export function profileCard(user) {
   const actions = h("div", { class: "actions" });
-  return card({ title: "Profile", actions }, loader(() => read(user).catch(fallback(null, "disabled")), (vcard) => {
-    if (!vcard) return emptyLine("Profiles are disabled by modules.vcard.enabled.");
-    fill(actions, button("Edit", () => edit(user, vcard), { about: "profile" }));
+  return card({ title: t("Profile"), actions }, loader(() => read(user).catch(fallback(null, "disabled")), (vcard) => {
+    if (!vcard) return emptyLine(t("Profiles are disabled by modules.vcard.enabled."));
+    fill(actions, may("vcard/setVcard") && button(t("Edit"), () => edit(user, vcard), { about: t("profile") }));
     return facts([
-      ["Name", vcard.formattedName || muted("Not set")],
-      ["E-mail address", vcard.email?.map(({ userId }) => userId).join(", ") || muted("Not set")],
-      ["Nickname", vcard.nickname?.join(", ")],
+      [t("Name"), vcard.formattedName || muted(t("Not set"))],
+      [t("E-mail address"), vcard.email?.map(({ userId }) => userId).join(", ") || muted(t("Not set"))],
+      [t("Nickname"), vcard.nickname?.join(", ")],
     ]);
   }));
 }
@@ -37,13 +39,13 @@ function read(user) {
  */
 function edit(user, shown) {
   ask({
-    title: "Edit profile",
-    description: "These fields are part of the account's vCard, which other users can read.",
+    title: t("Edit profile"),
+    description: t("Other users can read these fields."),
     fields: [
-      textField("name", "Name", { isOptional: true, value: shown.formattedName }),
-      textField("email", "E-mail address", { isOptional: true, value: shown.email?.[0]?.userId }),
+      textField("name", t("Name"), { isOptional: true, value: shown.formattedName }),
+      textField("email", t("E-mail address"), { isOptional: true, value: shown.email?.[0]?.userId }),
     ],
-    submit: "Save profile",
+    submit: t("Save profile"),
     async run(value) {
       // The command replaces the whole vCard, which its owner may have changed since the page loaded.
       const current = await read(user);
@@ -51,7 +53,7 @@ function edit(user, shown) {
       const userId = value("email").trim();
       const email = userId ? [{ ...first, userId }, ...others] : others;
       await call("vcard/setVcard", { user, vcard: { ...current, formattedName: value("name").trim() || null, email } });
-      return "The profile was saved";
+      return t("The profile was saved");
     },
   });
 }

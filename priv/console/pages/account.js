@@ -2,9 +2,12 @@
 
 import { call, fallback, list, page } from "../lib/api.js";
 import { fill, h } from "../lib/dom.js";
-import { domainNames, splitJid } from "../lib/domains.js";
-import { absoluteTime, bytes, duration } from "../lib/format.js";
+import { domainNames, shortName, splitJid } from "../lib/domains.js";
+import { bytes, duration, timeToTheMinute } from "../lib/format.js";
 import { href } from "../lib/router.js";
+import { may } from "../lib/session.js";
+import { SITE } from "../lib/site.js";
+import { t } from "../lib/texts.js";
 import { ask } from "../ui/dialog.js";
 import { textField } from "../ui/fields.js";
 import { accountLink } from "../ui/links.js";
@@ -12,24 +15,21 @@ import { emptyLine, emptyState, loader } from "../ui/loader.js";
 import { avatar, badge, button, card, muted, notice, pageHeader, time, twoLines } from "../ui/parts.js";
 import { reachBadge } from "../ui/reach.js";
 import { pagedTable, table } from "../ui/table.js";
-import { ban, changePassword, createResetLink, deleteAccount, recover, unban } from "./account-actions.js";
+import { ban, deleteAccount, resetPassword, unban } from "./account-actions.js";
 import { profileCard } from "./account-profile.js";
 import { queueCard } from "./account-queue.js";
-import { accountStatus } from "./accounts.js";
+import { accountStatus, accountsTitle, adminBadge } from "./accounts.js";
 import { affiliationBadge } from "./room.js";
 import { roomName } from "./rooms.js";
 
-/** @import { Account, Results, Session } from "../lib/types.js" */
-
-/** @type {Record<string, string>} */
-const SUBSCRIPTIONS = { BOTH: "Mutual", TO: "Sees the contact", FROM: "Seen by the contact", NONE: "Not shared" };
+/** @import { Account, Device, Results, Session } from "../lib/types.js" */
 
 /** @type {import("./index.js").Render} */
 export function accountPage({ subject: user }) {
   const back = href("accounts", "", { domain: splitJid(user).domain });
   const [description, actions] = [h("span", {}, "\u00a0"), h("div", { class: "actions" })];
   const details = h("div", { class: "stack" });
-  const banButton = button("Ban", () => ban(user), { kind: "danger" });
+  const banButton = button(t("Ban"), () => ban(user), { kind: "danger" });
   const ifMissing = fallback(null, "notFound", "notServed");
   const load = () =>
     Promise.all([call("account/getUserDetails", { user }).catch(ifMissing), call("account/getBan", { user }).catch(ifMissing)]);
@@ -38,19 +38,35 @@ export function accountPage({ subject: user }) {
       for (const part of [description, actions, details]) fill(part);
       // The ban of an externally authenticated account outlasts its deletion.
       return [banNotice(user, banState),
-        card({}, emptyState("search", "No such account", `${user} does not exist, or was deleted.`))];
+        card({}, emptyState("search", t("No such account"), t("{name} does not exist, or was deleted.", { name: user })))];
     }
     fill(description, summary(account));
     banButton.hidden = account.banned;
     if (!details.hasChildNodes()) {
-      fill(actions, button("Change password", () => changePassword(user)), button("Reset link", () => createResetLink(user)),
-        button("Recover", () => recover(user)),
-        banButton, button("Delete", () => deleteAccount(user), { kind: "danger" }));
-      fill(details, profileCard(user), sessions(user), devices(user), contacts(user), rooms(user), queueCard(user), files(user));
+      fill(actions,
+        may("invite/resetPassword") && button(t("Reset password"), () => resetPassword(user), { icon: "tokens" }),
+        may("account/banUser") && banButton,
+        may("account/removeUser") && button(t("Delete"), () => deleteAccount(user), { kind: "danger" }));
+      fill(details, cards(user));
     }
     return [banNotice(user, banState), limits(account)];
   });
-  return [pageHeader(user, { back: ["Accounts", back], picture: avatar(user), description, actions }), state, details];
+  const header = pageHeader(shortName(user), { back: [accountsTitle(), back], picture: avatar(user), description, actions });
+  return [header, state, details];
+}
+
+/**
+ * The cards that the users' site lacks are not translated.
+ * @param {string} user
+ */
+function cards(user) {
+  return [
+    may("vcard/getVcard") && profileCard(user),
+    !SITE && sessions(user),
+    may("device/list") && devices(user),
+    may("roster/listContacts") && contacts(user),
+    ...(SITE ? [] : [rooms(user), queueCard(user), files(user)]),
+  ];
 }
 
 /**
@@ -59,25 +75,29 @@ export function accountPage({ subject: user }) {
  */
 function banNotice(user, state) {
   if (!state?.banned) return null;
-  const heading = `This account is banned${state.until ? ` until ${absoluteTime(state.until)}` : ""}. `;
-  return notice("failed", h("span", {}, h("strong", {}, heading), state.reason), button("Lift ban", () => unban(user)));
+  const heading = state.until
+    ? t("This account is banned until {time}.", { time: timeToTheMinute(state.until) })
+    : t("This account is banned.");
+  return notice("failed", h("span", {}, h("strong", {}, heading), " ", state.reason),
+    may("account/unbanUser") && button(t("Lift ban"), () => unban(user)));
 }
 
 /** @param {Account} account */
 function limits({ jid, limits: rows }) {
   if (!rows) return null;
   const link = (/** @type {string} */ group) => h("a", { href: href("groups", `${splitJid(jid).domain}/${group}`) }, group);
-  return card({ title: "Reach" }, table(rows, [
-    { name: "Limit", cell: ({ reach }) => reachBadge(reach) },
-    { name: "Set by", cell: ({ group }) => (group ? link(group) : "The configuration") },
+  return card({ title: t("Reach") }, table(rows, [
+    { name: t("Limit"), cell: ({ reach }) => reachBadge(reach) },
+    { name: t("Set by"), cell: ({ group }) => (group ? link(group) : t("The configuration")) },
   ]));
 }
 
 /** @param {Account} account */
 function summary(account) {
   const hasLeft = account.sessions === 0 && account.lastLogout;
-  return h("span", { class: "traits" }, accountStatus(account),
-    hasLeft && h("span", {}, "Last seen ", time(account.lastLogout)), h("span", {}, "Created ", time(account.created)));
+  return h("span", { class: "traits" }, h("span", {}, accountStatus(account), " ", adminBadge(account)),
+    hasLeft && h("span", {}, t("Last seen"), " ", time(account.lastLogout)),
+    h("span", {}, t("Created"), " ", time(account.created)));
 }
 
 /** @param {string} user */
@@ -116,45 +136,53 @@ function sessionState({ connection, sleeping, priority }) {
 /** @param {string} user */
 function devices(user) {
   const revoke = (/** @type {string} */ id, /** @type {string} */ name) => ask({
-    title: "Log device out",
-    description: `${name} loses its login tokens and push notifications, and its sessions are closed. `
-      + "It can log in again if it has the account's password.",
-    submit: "Log out",
+    title: t("Log device out"),
+    description: t("{name} is logged out, and gets no more notifications. It can log in again if it has the password.", { name }),
+    submit: t("Log out"),
+    done: t("The device was logged out"),
     isDestructive: true,
     run: () => call("device/revoke", { user, id }),
   });
-  return card({ title: "Devices" }, loader(() => list("device/list", { user }), (rows) => rows.length === 0
-    ? emptyLine("No device is known. Only clients that log in with SASL2 identify their device.")
+  const nameOf = (/** @type {Device} */ { id, name, software }) => name || software || id;
+  return card({ title: t("Devices") }, loader(() => list("device/list", { user }), (rows) => rows.length === 0
+    ? emptyLine(t("No device is known. Not every app identifies its device."))
     : table(rows, [
-      { name: "Device", cell: ({ id, name, software }) => twoLines(name || id, software) },
-      { name: "Logs in with", cell: ({ token, password }) => [token && badge("Token"), password && badge("Password")] },
-      { name: "Push service", cell: ({ push = [] }) => push.join(", ") },
-      { name: "Last seen",
-        cell: ({ connected, lastSeen }) => (connected ? badge("Connected", "ok") : time(lastSeen, "Unknown")) },
-      { name: "First seen", cell: ({ firstSeen }) => time(firstSeen, "Unknown") },
-      { name: "Actions", kind: "actions",
-        cell: ({ id, name }) => button("Log out", () => revoke(id, name || id), { kind: "quiet", about: name || id }) },
+      { name: t("Device"), cell: (row) => twoLines(nameOf(row), row.name && row.software) },
+      { name: t("Logs in with"), kind: "secondary",
+        cell: ({ token, password }) => [token && badge(t("Token")), password && badge(t("Password"))] },
+      { name: t("Push service"), kind: "secondary", cell: ({ push = [] }) => push.join(", ") },
+      { name: t("Last seen"),
+        cell: ({ connected, lastSeen }) => (connected ? badge(t("Connected"), "ok") : time(lastSeen, t("Unknown"))) },
+      { name: t("First seen"), kind: "secondary", cell: ({ firstSeen }) => time(firstSeen, t("Unknown")) },
+      { name: t("Actions"), kind: "actions", cell: (row) => may("device/revoke")
+        && button(t("Log out"), () => revoke(row.id, nameOf(row)), { kind: "quiet", about: nameOf(row) }) },
     ])));
 }
 
 /** @param {string} user */
 function contacts(user) {
   const remove = (/** @type {string} */ contact) => ask({
-    title: "Remove contact",
-    description: `${contact} is removed from the roster of ${user}, and both stop seeing each other's presence.`,
-    submit: "Remove contact",
+    title: t("Remove contact"),
+    description: t("{contact} is removed from the contacts of {name}, and both stop seeing each other's presence.",
+      { contact: shortName(contact), name: shortName(user) }),
+    submit: t("Remove contact"),
     isDestructive: true,
-    run: () => call("roster/deleteContact", { user, contact }).then(() => `${contact} was removed`),
+    run: () => call("roster/deleteContact", { user, contact }).then(() => t("{name} was removed", { name: shortName(contact) })),
   });
+  /** @type {Record<string, string>} */
+  const subscriptions = { BOTH: t("Mutual"), TO: t("Sees the contact"), FROM: t("Seen by the contact"), NONE: t("Not shared") };
   const load = () => Promise.all([list("roster/listContacts", { user }), domainNames()]);
-  return card({ title: "Contacts" }, loader(load, ([rows, domains]) => rows.length === 0
-    ? emptyLine("The roster is empty.")
+  return card({ title: t("Contacts") }, loader(load, ([rows, domains]) => rows.length === 0
+    ? emptyLine(t("This account has no contacts."))
     : table(rows, [
-      { name: "Contact", cell: ({ jid, name }) => twoLines(accountLink(jid, domains), name) },
-      { name: "Groups", cell: ({ groups }) => groups.map((group) => badge(group)) },
-      { name: "Presence", cell: ({ subscription, ask: pending }) =>
-        twoLines(SUBSCRIPTIONS[subscription.toUpperCase()], pending.toUpperCase() !== "NONE" && "request pending") },
-      { name: "Actions", kind: "actions", cell: ({ jid }) => button("Remove", () => remove(jid), { kind: "quiet", about: jid }) },
+      { name: t("Contact"), cell: ({ jid, name }) => twoLines(accountLink(jid, domains), name) },
+      { name: t("Groups"), kind: "secondary", cell: ({ groups }) => groups.map((group) => badge(group)) },
+      { name: t("Presence"), kind: "secondary", cell: ({ subscription, ask: pending }) =>
+        twoLines(subscriptions[subscription.toUpperCase()], pending.toUpperCase() !== "NONE" && t("request pending")) },
+      // The server keeps a contact that a group has added.
+      { name: t("Actions"), kind: "actions", cell: ({ jid, fromGroup }) => (fromGroup
+        ? muted(t("From a group"))
+        : may("roster/deleteContact") && button(t("Remove"), () => remove(jid), { kind: "quiet", about: shortName(jid) })) },
     ])));
 }
 

@@ -2,22 +2,23 @@
 
 import { call, list } from "../lib/api.js";
 import { h } from "../lib/dom.js";
-import { domainNames, splitJid } from "../lib/domains.js";
-import { counted, number } from "../lib/format.js";
+import { cachedDomains, domainNames, shortName } from "../lib/domains.js";
+import { enumeration, number } from "../lib/format.js";
 import { href, navigate } from "../lib/router.js";
+import { may } from "../lib/session.js";
+import { SITE } from "../lib/site.js";
+import { plural, t } from "../lib/texts.js";
+import { accountPicker } from "../ui/account-picker.js";
 import { ask } from "../ui/dialog.js";
 import { filter, selectField, textField } from "../ui/fields.js";
 import { accountLink } from "../ui/links.js";
 import { emptyState, loader } from "../ui/loader.js";
-import { badge, button, card, muted, pageHeader, twoLines } from "../ui/parts.js";
+import { badge, button, card, collapsed, facts, muted, pageHeader, twoLines, withAvatar } from "../ui/parts.js";
 import { reachBadge, reachField, reachName } from "../ui/reach.js";
 import { table } from "../ui/table.js";
 import { toast } from "../ui/toast.js";
 
-/** @import { Group } from "../lib/types.js" */
-
-const MEMBERS = ["Only those that I add", "New accounts that I create or invite", "All accounts of the domain"];
-const CONTACTS = ["Members get each other", "No contacts, only a room"];
+/** @import { Group, Results } from "../lib/types.js" */
 
 /** @type {import("./index.js").Render} */
 export function groupsPage({ query }) {
@@ -30,61 +31,73 @@ export function groupsPage({ query }) {
   const content = loader(load, ({ domains, domain, groups }) => {
     if (!actions.hasChildNodes()) {
       const select = (/** @type {string} */ selected) => navigate(href("groups", "", { domain: selected }));
-      if (domains.length > 1) actions.append(filter("Domain", domains, domain, select));
-      actions.append(button("New group", () => createGroup(domain), { kind: "primary", icon: "add" }));
+      if (domains.length > 1) actions.append(filter(t("Domain"), domains, domain, select));
+      if (may("group/create")) actions.append(button(t("New group"), () => create(domain), { kind: "primary", icon: "add" }));
     }
     if (groups.length === 0) {
-      return emptyState("groups", "No groups", "The members of a group find each other, and their room, at their first login.");
+      const explanation = t("The members of a group find each other, and their room, at their first login.");
+      return emptyState("groups", t("No groups"), explanation);
     }
+    const link = (/** @type {Group} */ { name }) => h("a", { href: href("groups", `${domain}/${name}`) }, name);
     return table(groups, [
-      { name: "Group",
-        cell: (row) => twoLines(h("a", { href: href("groups", `${domain}/${row.name}`) }, row.name), contacts(row)) },
-      { name: "Members", kind: "number", cell: ({ size }) => number(size) },
-      { name: "Reach", cell: ({ reach }) => reachBadge(reach) },
-      { name: "Room", cell: roomLink },
-      { name: "State", cell: ({ pending }) => (pending ? badge("Applying", "warning") : badge("Applied", "ok")) },
+      { name: t("Group"),
+        cell: (row) => twoLines([link(row), " ", row.pending && badge(t("Applying"), "warning")], contacts(row)) },
+      { name: t("Members"), kind: "number", cell: ({ size }) => number(size) },
+      { name: t("Reach"), cell: ({ reach }) => reachBadge(reach) },
+      { name: t("Room"), kind: "secondary", cell: roomLink },
     ]);
   });
-  return [pageHeader("Groups", { description: "Accounts that get each other as contacts.", actions }), card({}, content)];
+  const description = t("Accounts that get each other as contacts.");
+  return [pageHeader(t("Groups"), { description, actions }), h("div", { class: "linked-rows" }, card({}, content))];
 }
 
 /** @type {import("./index.js").Render} */
 export function groupPage({ subject }) {
   const [domain = "", ...rest] = subject.split("/");
   const key = { domain, name: rest.join("/") };
-  return loader(() => call("group/details", key), (group) => {
-    const actions = h("div", { class: "actions" },
-      !group.everyone && !group.directory && button("Add members", () => addMembers(key), { kind: "primary", icon: "add" }),
-      button("Change reach", () => changeReach(group)),
-      button("Change room", () => changeRoom(group)),
-      !group.directory && button("Rename", () => rename(key)),
-      !group.directory && button("Delete group", () => deleteGroup(group)));
-    const back = /** @type {[string, string]} */ (["Groups", href("groups", "", { domain })]);
-    const description = `${counted(group.size, "member")} in ${domain}. ${contacts(group)}.`
-      + ` Reach: ${reachName(group.reach ?? "all")}.`
-      + (group.invited ? " Accounts that you create or invite are added." : "")
-      + (group.directory ? " Managed in the directory." : "");
-    return [pageHeader(group.name, { description, actions, back }), card({}, members(group))];
-  });
+  const content = loader(() => call("group/details", key), (group) => [
+    members(group),
+    card({ title: t("Settings") }, facts([
+      [t("Contacts"), contacts(group)],
+      [t("New members"), group.directory ? t("Managed in the directory") : Object.fromEntries(memberships())[membership(group)]],
+      [t("Reach"), reachBadge(group.reach)],
+      [t("Room"), roomLink(group)],
+    ]), h("div", { class: "actions card-actions" },
+      may("group/setReach") && button(t("Change reach"), () => changeReach(group)),
+      may("group/setRoom") && button(t("Change room"), () => changeRoom(group)),
+      !group.directory && may("group/rename") && button(t("Rename"), () => rename(key)),
+      !group.directory && may("group/delete") && button(t("Delete group"), () => deleteGroup(group), { kind: "danger" }))),
+  ]);
+  const back = /** @type {[string, string]} */ ([t("Groups"), href("groups", "", { domain })]);
+  return [pageHeader(key.name, { description: domain !== SITE?.domain && domain, back }), content];
 }
 
-/** @param {Group & {members: string[]}} group */
-function members({ everyone, directory, members: all, domain, name, reach }) {
-  if (everyone) return emptyState("groups", "Everyone", `All present and future accounts of ${domain} are members.`);
-  const advice = directory ? "Add users in the directory." : "Add accounts, or create an invitation to this group.";
-  if (all.length === 0) return emptyState("groups", "No members", advice);
+/** @param {Results["group/details"]} group */
+function members(group) {
+  const { everyone, directory, members: all, domain, name, size } = group;
+  const title = plural(size, "{count} member", "{count} members");
+  if (everyone) {
+    const explanation = t("All present and future accounts of {domain} are members.", { domain });
+    return card({ title }, emptyState("groups", t("Everyone"), explanation));
+  }
+  const actions = !directory && may("group/addMember")
+    && button(t("Add members"), () => addMembers(group), { kind: "primary", icon: "add" });
+  const advice = directory ? t("Add users in the directory.") : t("Add accounts, or create an invitation to this group.");
+  if (all.length === 0) return card({ title, actions }, emptyState("groups", t("No members"), advice));
   const remove = (/** @type {string} */ user) => ask({
-    title: "Remove member",
-    description: `${user} loses the contacts and the room that ${name} has added.${limitEnds(reach, "this account")}`,
-    submit: "Remove member",
+    title: t("Remove member"),
+    description: t("{name} loses the contacts and the room that {group} has added.", { name: shortName(user), group: name })
+      + limitEnds(group.reach, shortName(user)),
+    submit: t("Remove member"),
+    done: t("{name} was removed", { name: shortName(user) }),
     isDestructive: true,
     run: () => call("group/removeMember", { domain, name, user: [user] }),
   });
-  return table(all, [
-    { name: "Member", cell: (jid) => accountLink(jid, [domain]) },
-    { name: "Actions", kind: "actions",
-      cell: (jid) => !directory && button("Remove", () => remove(jid), { kind: "quiet", about: jid }) },
-  ]);
+  return card({ title, actions }, table(all, [
+    { name: t("Member"), cell: (jid) => withAvatar(jid, accountLink(jid, [domain])) },
+    { name: t("Actions"), kind: "actions", cell: (jid) => !directory && may("group/removeMember")
+      && button(t("Remove"), () => remove(jid), { kind: "quiet", about: shortName(jid) }) },
+  ]));
 }
 
 /**
@@ -92,55 +105,95 @@ function members({ everyone, directory, members: all, domain, name, reach }) {
  * @param {string} accounts
  */
 function limitEnds(reach, accounts) {
-  return reach ? ` The limit “${reachName(reach)}” ends for ${accounts}, unless another group has it too.` : "";
+  if (!reach) return "";
+  const limit = reachName(reach);
+  return ` ${t("The limit “{limit}” ends for {accounts}, unless another group has it too.", { limit, accounts })}`;
+}
+
+/** @returns {[string, string][]} */
+function memberships() {
+  return [
+    ["listed", t("Only those that I add")],
+    ["invited", t("New accounts that I create or invite")],
+    ["everyone", t("All accounts of the domain")],
+  ];
+}
+
+/** @param {Group} group */
+function membership({ everyone, invited }) {
+  if (everyone) return "everyone";
+  return invited ? "invited" : "listed";
 }
 
 /** @param {Group} group */
 function contacts({ name, shownTo }) {
-  if (shownTo.length === 0) return "Adds no contacts";
-  return shownTo.length === 1 && shownTo[0] === name ? "Members get each other" : `Shown to ${shownTo.join(", ")}`;
+  if (shownTo.length === 0) return t("Adds no contacts");
+  const isMutual = shownTo.length === 1 && shownTo[0] === name;
+  return isMutual ? t("Members get each other") : t("Shown to {groups}", { groups: enumeration(shownTo) });
 }
 
 /** @param {Group} group */
 function roomLink({ room, roomDestroyed }) {
-  if (roomDestroyed) return h("span", {}, `${room} `, badge("Destroyed", "warning"));
-  return room ? h("a", { href: href("rooms", room) }, room) : muted("None");
+  if (roomDestroyed) return h("span", {}, `${room} `, badge(t("Destroyed"), "warning"));
+  if (!room) return muted(t("No room"));
+  return SITE ? room : h("a", { href: href("rooms", room) }, room);
+}
+
+/** @param {string | null} room */
+function roomField(room) {
+  const hint = t("A name without spaces, such as family. A missing room is created.");
+  return textField("room", t("Room"), { value: room ?? "", isOptional: true, hint });
+}
+
+/**
+ * Completes a room's name with the domain's MUC service.
+ * @param {string} text
+ * @param {string} domain
+ */
+async function roomJid(text, domain) {
+  const room = text.trim();
+  if (!room || room.includes("@")) return room || null;
+  const service = (await cachedDomains()).find((known) => known.domain === domain)?.mucDomain;
+  return service ? `${room}@${service}` : room;
 }
 
 /** @param {string} domain */
-function createGroup(domain) {
+function create(domain) {
   ask({
-    title: `New group in ${domain}`,
+    title: domain === SITE?.domain ? t("New group") : t("New group in {domain}", { domain }),
     fields: [
-      textField("name", "Name", { hint: "Apps show it in the contact list." }),
-      selectField("members", "Members", MEMBERS),
-      selectField("contacts", "Contacts", CONTACTS),
+      textField("name", t("Name"), { hint: t("Apps show it in the contact list."), attributes: { autocapitalize: "words" } }),
+      selectField("members", t("Members"), memberships()),
+      roomField(null),
       reachField(),
-      textField("room", "Room", { isOptional: true, hint: `Such as family@conference.${domain}. A missing room is created.` }),
+      collapsed(t("More options"),
+        selectField("contacts", t("Contacts"), [["mutual", t("Members get each other")], ["none", t("Adds no contacts")]])),
     ],
-    submit: "Create group",
-    run: (value) => call("group/create", {
+    submit: t("Create group"),
+    done: t("The group was created"),
+    run: async (value) => call("group/create", {
       domain,
       name: value("name").trim(),
-      invited: value("members") === MEMBERS[1],
-      everyone: value("members") === MEMBERS[2],
+      invited: value("members") === "invited",
+      everyone: value("members") === "everyone",
       reach: value("reach"),
-      noContacts: value("contacts") === CONTACTS[1],
-      room: value("room").trim() || null,
+      noContacts: value("contacts") === "none",
+      room: await roomJid(value("room"), domain),
     }),
   });
 }
 
-/** @param {{domain: string, name: string}} key */
-function addMembers(key) {
+/** @param {Results["group/details"]} group */
+function addMembers({ domain, name, members: present }) {
+  const { element, chosen } = accountPicker(domain, present);
   ask({
-    title: "Add members",
-    fields: textField("users", "Accounts", { hint: "Usernames or addresses, separated by spaces or commas." }),
-    submit: "Add members",
-    run(value) {
-      const names = value("users").split(/[\s,]+/).filter(Boolean);
-      const user = names.map((name) => (splitJid(name).local ? name : `${name}@${key.domain}`));
-      return call("group/addMember", { ...key, user });
+    title: t("Add members"),
+    fields: element,
+    submit: t("Add members"),
+    done: t("The group was changed"),
+    async run() {
+      if (chosen.size === 0) throw new Error(t("Select at least one account."));
+      return call("group/addMember", { domain, name, user: [...chosen] });
     },
   });
 }
@@ -148,21 +201,23 @@ function addMembers(key) {
 /** @param {Group} group */
 function changeRoom({ domain, name, room }) {
   ask({
-    title: "Change room",
-    description: "The members lose the membership that the group gave them in its earlier room.",
-    fields: textField("room", "Room", { value: room ?? "", isOptional: true, hint: "A missing room is created." }),
-    submit: "Save room",
-    run: (value) => call("group/setRoom", { domain, name, room: value("room").trim() || null }),
+    title: t("Change room"),
+    description: t("The members lose the membership that the group gave them in its earlier room."),
+    fields: roomField(room),
+    submit: t("Save room"),
+    done: t("The group was changed"),
+    run: async (value) => call("group/setRoom", { domain, name, room: await roomJid(value("room"), domain) }),
   });
 }
 
 /** @param {Group} group */
 function changeReach({ domain, name, reach }) {
   ask({
-    title: "Change reach",
-    description: "The change applies at once, also to connected apps and to open invitations.",
+    title: t("Change reach"),
+    description: t("The change applies at once, also to connected apps and to open invitations."),
     fields: reachField(reach),
-    submit: "Save reach",
+    submit: t("Save reach"),
+    done: t("The group was changed"),
     run: (value) => call("group/setReach", { domain, name, reach: value("reach") }),
   });
 }
@@ -170,15 +225,15 @@ function changeReach({ domain, name, reach }) {
 /** @param {{domain: string, name: string}} key */
 function rename(key) {
   ask({
-    title: "Rename group",
-    description: "The group keeps its members, room, reach and invitations.",
-    fields: textField("name", "Name", { value: key.name }),
-    submit: "Rename group",
+    title: t("Rename group"),
+    description: t("The group keeps its members, room, reach and invitations."),
+    fields: textField("name", t("Name"), { value: key.name }),
+    submit: t("Rename group"),
     async run(value) {
       const newName = value("name").trim();
-      const { message } = await call("group/rename", { ...key, newName });
+      await call("group/rename", { ...key, newName });
       return () => {
-        toast(message);
+        toast(t("The group was changed"));
         navigate(href("groups", `${key.domain}/${newName}`));
       };
     },
@@ -189,10 +244,11 @@ function rename(key) {
 function deleteGroup({ domain, name, reach, size }) {
   const key = { domain, name };
   ask({
-    title: "Delete group",
-    description: "Its members lose the contacts and the room membership that it has added, and its invitations are revoked. "
-      + `The room and its messages are kept.${limitEnds(reach, counted(size, "member"))}`,
-    submit: "Delete group",
+    title: t("Delete group"),
+    description: t("Its members lose the contacts and the room membership that it has added, and its invitations are revoked.")
+      + ` ${t("The room and its messages are kept.")}${limitEnds(reach, plural(size, "{count} member", "{count} members"))}`,
+    submit: t("Delete group"),
+    done: t("The group was deleted"),
     isDestructive: true,
     async run() {
       const deleted = await call("group/delete", key);

@@ -1,5 +1,7 @@
 // The pages, in the order of the navigation.
 
+import { SITE } from "../lib/site.js";
+import { t } from "../lib/texts.js";
 import { accountPage } from "./account.js";
 import { accountsPage } from "./accounts.js";
 import { auditPage } from "./audit.js";
@@ -17,6 +19,7 @@ import { overviewPage } from "./overview.js";
 import { reportsPage } from "./reports.js";
 import { roomPage } from "./room.js";
 import { roomsPage } from "./rooms.js";
+import { siteOverviewPage } from "./site-overview.js";
 import { spamPage } from "./spam.js";
 import { tokensPage } from "./tokens.js";
 import { webhooksPage } from "./webhooks.js";
@@ -37,8 +40,26 @@ import { webhooksPage } from "./webhooks.js";
  * @property {Render} [detail] The page of one subject.
  */
 
-/** @type {{title?: string, pages: PageEntry[]}[]} */
-export const SECTIONS = [
+/** @typedef {{title?: string, pages: PageEntry[]}} Section */
+
+/**
+ * The users' site has only the everyday pages. Everything that they show is translated.
+ * @returns {Section[]}
+ */
+export function sections() {
+  if (!SITE) return CONSOLE_SECTIONS;
+  return [{ pages: [
+    { name: "", title: t("Overview"), icon: "overview", render: siteOverviewPage },
+    { name: "accounts", title: t("People"), icon: "accounts", needs: "account/listUserDetails", render: accountsPage,
+      detail: accountPage },
+    { name: "invitations", title: t("Invitations"), icon: "invitations", needs: "invite/list", render: invitationsPage },
+    { name: "groups", title: t("Groups"), icon: "groups", needs: "group/list", render: groupsPage, detail: groupPage },
+    { name: "reports", title: t("Reports"), icon: "reports", needs: "report/list", render: reportsPage },
+  ] }];
+}
+
+/** @type {Section[]} */
+const CONSOLE_SECTIONS = [
   { pages: [{ name: "", title: "Overview", icon: "overview", render: overviewPage }] },
   {
     title: "People",

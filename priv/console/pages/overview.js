@@ -1,4 +1,4 @@
-// The first page: key figures, live charts, and the findings of `doctor`.
+// The first page: key figures, live charts of a busy server, and the findings of `doctor`.
 
 import { call, fallback } from "../lib/api.js";
 import { gauge, rate, watchCounters } from "../lib/counters.js";
@@ -12,8 +12,12 @@ import { badge, button, card, notice, pageHeader, tile, tiles } from "../ui/part
 import { table } from "../ui/table.js";
 import { domainName } from "./domains.js";
 import { healthCard } from "./health.js";
+import { usageTiles } from "./usage.js";
 
 /** @import { Status } from "../lib/types.js" */
+
+// With fewer sessions, the rates per second are flat lines.
+const BUSY_SESSIONS = 100;
 
 /** @type {import("./index.js").Render} */
 export function overviewPage(_route, signal) {
@@ -28,6 +32,7 @@ export function overviewPage(_route, signal) {
   return [
     pageHeader("Overview", { description }),
     summary(description, sessions, readyBadge),
+    may("stat/usage") && usageTiles(),
     h("div", { class: "overview" }, health, charts(sessions, signal)),
   ];
 }
@@ -38,11 +43,7 @@ export function overviewPage(_route, signal) {
  * @param {HTMLElement} readyBadge The status of a node that accepts clients, which depends on the health checks.
  */
 function summary(description, sessions, readyBadge) {
-  // Counting accounts reads a whole index, so it is not repeated with each poll.
-  /** @type {Awaited<ReturnType<typeof loadDomains>> | undefined} */
-  let counts;
-  const load = async () => Promise.all([call("server/status"), (counts ??= await loadDomains())]);
-  return loader(load, ([status, domains]) => {
+  return loader(() => call("server/status"), (status) => {
     fill(description, `Meerkat ${status.version} on ${status.node}, running for ${duration(status.uptime)}`);
     const { nodes, nodesUp, state } = status.cluster;
     const down = nodes - nodesUp;
@@ -51,10 +52,8 @@ function summary(description, sessions, readyBadge) {
       tiles(
         tile("Status", status.ready ? readyBadge : badge("Not ready", "failed"), readiness(status)),
         tile("Sessions", sessions, state === "alone" ? "connected or resumable" : "on all nodes"),
-        tile("Accounts", number(sum(domains.map(({ accounts }) => accounts))), `in ${counted(domains.length, "domain")}`),
-        state === "alone"
-          ? tile("Nodes", "1", "standalone server")
-          : tile("Nodes", `${nodesUp} of ${nodes}`, down > 0 ? badge(`${down} down`, "failed") : "all up")),
+        state !== "alone"
+          && tile("Nodes", `${nodesUp} of ${nodes}`, down > 0 ? badge(`${down} down`, "failed") : "all up")),
     ];
   }, { isLive: true });
 }
@@ -108,15 +107,26 @@ function charts(sessions, signal) {
   ];
   memory.element.classList.add("full-width");
   const problem = h("div", { class: "problem" });
+  const element = h("section", { class: "charts", "aria-label": "Live charts", tabindex: -1, hidden: true },
+    problem, all.map((one) => one.element));
+  const offer = button("Show live charts", () => reveal().focus(), { icon: "overview" });
+
+  function reveal() {
+    offer.remove();
+    element.hidden = false;
+    return element;
+  }
+
   watchCounters((text) => {
     fill(problem, text && notice("warning", text));
     const newest = gauge("sessions").at(-1);
     if (newest) fill(sessions, number(newest.value));
+    if (newest && newest.value >= BUSY_SESSIONS) reveal();
     // Only a node with a memory budget measures its memory.
     memory.element.hidden = !gauge("memoryBytes").some(({ value }) => value > 0);
     for (const { draw } of all) draw();
   }, signal);
-  return h("section", { class: "charts", "aria-label": "Live charts" }, problem, all.map(({ element }) => element));
+  return h("div", {}, offer, element);
 }
 
 /** The counters cover all domains, so a caller that is limited to some gets only their counts, without polling. */

@@ -2,8 +2,9 @@
 
 import { call, fallback } from "../lib/api.js";
 import { fill, h } from "../lib/dom.js";
-import { splitJid } from "../lib/domains.js";
-import { counted } from "../lib/format.js";
+import { shortName, splitJid } from "../lib/domains.js";
+import { may } from "../lib/session.js";
+import { plural, t } from "../lib/texts.js";
 import { ask } from "../ui/dialog.js";
 import { textField } from "../ui/fields.js";
 import { loader } from "../ui/loader.js";
@@ -20,8 +21,9 @@ export function reportedMessages(report, senderActions) {
   const { stanzaIds, reporter } = report;
   const element = h("div", { class: "reported", tabindex: -1 });
   const show = () => fill(element, stanzaIds.map((id) => message(report, id, senderActions))).focus();
-  const text = `Show ${counted(stanzaIds.length, "message")}`;
-  return stanzaIds.length > 0 && fill(element, button(text, show, { about: `reported by ${reporter}` }));
+  const text = plural(stanzaIds.length, "Show {count} message", "Show {count} messages");
+  const about = t("reported by {name}", { name: shortName(reporter) });
+  return stanzaIds.length > 0 && fill(element, button(text, show, { about }));
 }
 
 /**
@@ -33,17 +35,19 @@ function message({ reporter, rooms = {}, jid }, id, senderActions) {
   const room = new Map(Object.entries(rooms)).get(id);
   const archive = room ?? reporter;
   return loader(() => call("message/get", { archive, id }).catch(fallback(null, "notFound")), (found) => {
-    if (!found) return muted(`The archive of ${archive} does not have this message.`);
+    if (!found) return muted(t("The archive of {name} does not have this message.", { name: shortName(archive) }));
     // A report can cite any message, or name only a nickname, so the archive determines the sender.
     const { sender } = found;
     const { local, domain } = splitJid(jid);
+    const name = shortName(sender);
     return [
-      h("div", {}, h("strong", {}, sender), muted(room && ` in ${room}`, " · ", time(found.timestamp)), " ",
-        found.edited && badge("Edited"), found.removed && badge("Removed")),
-      !found.removed && h("blockquote", {}, found.body ?? muted("No text")),
-      ...found.earlierBodies.map((body) => h("blockquote", {}, muted("Before an edit: "), body)),
+      h("div", {}, h("strong", {}, name), muted(room && ` · ${room}`, " · ", time(found.timestamp)), " ",
+        found.edited && badge(t("Edited")), found.removed && badge(t("Removed"))),
+      !found.removed && h("blockquote", {}, found.body ?? muted(t("No text"))),
+      ...found.earlierBodies.map((body) => h("blockquote", {}, muted(t("Before an edit:"), " "), body)),
       h("div", { class: "actions" },
-        !found.removed && button("Remove", () => remove(archive, id), { kind: "danger", about: `message of ${sender}` }),
+        !found.removed && may("message/remove")
+          && button(t("Remove"), () => remove(archive, id), { kind: "danger", about: t("message of {name}", { name }) }),
         sender !== archive && sender !== `${local}@${domain}` && senderActions(sender)),
     ];
   }, { isOnce: true });
@@ -55,14 +59,14 @@ function message({ reporter, rooms = {}, jid }, id, senderActions) {
  */
 function remove(archive, id) {
   ask({
-    title: "Remove message",
-    description: "The message is removed from this server's archives, and clients are asked to hide it. This cannot be undone.",
-    fields: textField("reason", "Reason", { isOptional: true }),
-    submit: "Remove message",
+    title: t("Remove message"),
+    description: t("The message is removed from this server, and apps are asked to hide it. This cannot be undone."),
+    fields: textField("reason", t("Reason"), { isOptional: true }),
+    submit: t("Remove message"),
     isDestructive: true,
     async run(value) {
       await call("message/remove", { archive, id, reason: value("reason") || null });
-      return "The message was removed";
+      return t("The message was removed");
     },
   });
 }

@@ -2,9 +2,11 @@
 
 import { fill, h } from "../lib/dom.js";
 import { signInWithPassword, signInWithToken } from "../lib/session.js";
+import { BRAND } from "../lib/site.js";
+import { t } from "../lib/texts.js";
 import { textField } from "../ui/fields.js";
 import { form } from "../ui/form.js";
-import { code, notice } from "../ui/parts.js";
+import { button, code, failure, notice } from "../ui/parts.js";
 
 /**
  * @param {() => void} onSignedIn
@@ -44,4 +46,16 @@ export function signInPage(onSignedIn, problem) {
       h("div", { class: "segments", role: "radiogroup", "aria-label": "Sign in with" },
         method("Token", tokenForm), method("Name and password", passwordForm)),
       chosen));
+}
+
+/**
+ * The users' site has its own sign-in, on the account page.
+ * @param {unknown} error
+ */
+export function siteErrorPage(error) {
+  return h("main", { class: "sign-in" },
+    h("img", { src: BRAND.logo, alt: "" }),
+    h("h1", {}, BRAND.name),
+    h("p", {}, t("Administration")),
+    h("div", { class: "card" }, failure(error), button(t("Try again"), () => location.reload(), { kind: "primary" })));
 }

@@ -3,14 +3,17 @@
 import { call, list } from "../lib/api.js";
 import { h } from "../lib/dom.js";
 import { number } from "../lib/format.js";
+import { may } from "../lib/session.js";
+import { t } from "../lib/texts.js";
 import { ask } from "../ui/dialog.js";
 import { selectField, textField } from "../ui/fields.js";
 import { emptyState, loader } from "../ui/loader.js";
 import { badge, button, card, pageHeader, time, twoLines } from "../ui/parts.js";
 import { table } from "../ui/table.js";
 
-/** @type {import("../ui/fields.js").Choice[]} */
-const BLOCKS = [["block", "Block as a stranger"], ["hard", "Block for everyone"]];
+/** @import { Lists } from "../lib/types.js" */
+/** @import { Choice } from "../ui/fields.js" */
+/** @import { Values } from "../ui/form.js" */
 
 /** @type {import("./index.js").Render} */
 export function spamPage() {
@@ -21,13 +24,7 @@ export function spamPage() {
     loader(() => Promise.all([list("spam/list"), list("spam/status")]), ([entries, lists]) => [
       card({ title: "Your entries" }, entries.length === 0
         ? emptyState("spam", "No entries", "Block an address or a domain here, or from a spam report.")
-        : table(entries, [
-          { name: "Address or domain", cell: ({ jid }) => jid },
-          { name: "Effect", cell: effectBadge },
-          { name: "Added", cell: ({ added }) => time(added) },
-          { name: "Actions", kind: "actions",
-            cell: ({ jid }) => button("Remove", () => remove(jid), { kind: "quiet", about: jid }) },
-        ])),
+        : entryTable(entries)),
       lists.length > 0 && card({ title: "Shared lists" }, table(lists, [
         { name: "List", kind: "wide", cell: ({ name, error }) => twoLines(name, error) },
         { name: "Entries", kind: "number", cell: (row) => number(row.entries) },
@@ -37,36 +34,59 @@ export function spamPage() {
   ];
 }
 
-/** @param {{allowed: boolean, hard: boolean}} entry */
-function effectBadge({ allowed, hard }) {
-  if (allowed) return badge("Allowed", "ok");
-  return hard ? badge("Blocked for everyone", "failed") : badge("Blocked as a stranger", "warning");
+/** @param {Lists["spam/list"][]} entries */
+export function entryTable(entries) {
+  return table(entries, [
+    { name: t("Address or domain"), cell: ({ jid }) => jid },
+    { name: t("Effect"), cell: effectBadge },
+    { name: t("Added"), kind: "secondary", cell: ({ added }) => time(added) },
+    { name: t("Actions"), kind: "actions",
+      cell: ({ jid }) => may("spam/unblock") && button(t("Remove"), () => remove(jid), { kind: "quiet", about: jid }) },
+  ]);
 }
 
-/** @param {string} [jid] */
-export function addEntry(jid) {
+/** @param {{allowed: boolean, hard: boolean}} entry */
+function effectBadge({ allowed, hard }) {
+  if (allowed) return badge(t("Allowed"), "ok");
+  return hard ? badge(t("Blocked for everyone"), "failed") : badge(t("Blocked as a stranger"), "warning");
+}
+
+/**
+ * @param {string} [jid] The reported sender. The users' site has only this case.
+ * @param {{fields?: HTMLElement[], afterwards?: (value: Values) => Promise<string>}} [options]
+ *   `afterwards` acts on the further fields, and returns a sentence for the confirmation.
+ */
+export function addEntry(jid, { fields = [], afterwards } = {}) {
+  /** @type {Choice[]} */
+  const blocks = [["block", t("Block as a stranger")], ["hard", t("Block for everyone")]];
   ask({
-    title: jid ? "Block sender" : "New entry",
-    description: "A sender who is blocked as a stranger still reaches its contacts, users who have written to it, " +
-      "and rooms of which it is a member.",
+    title: jid ? t("Block sender") : "New entry",
+    description: t("A sender who is blocked as a stranger still reaches its contacts, its rooms, and users who wrote to it."),
     fields: [
-      textField("jid", "Address or domain", {
+      ...fields,
+      textField("jid", t("Address or domain"), {
         value: jid,
-        hint: jid?.includes("/") ? "Remove the part from / on. For an occupant, that blocks the whole room." : "",
+        hint: jid?.includes("/") ? t("Remove the part from / on. For an occupant, that blocks the whole room.") : "",
       }),
-      selectField("effect", "Effect", jid ? BLOCKS : [...BLOCKS, ["allow", "Allow, whatever the lists say"]]),
+      selectField("effect", t("Effect"), jid ? blocks : [...blocks, ["allow", "Allow, whatever the lists say"]]),
     ],
-    submit: jid ? "Block sender" : "Add entry",
-    run(value) {
+    submit: jid ? t("Block sender") : "Add entry",
+    async run(value) {
       const sender = { jid: value("jid").trim() };
       if (value("effect") === "allow") return call("spam/allow", sender);
-      return call("spam/block", { ...sender, hard: value("effect") === "hard" });
+      const blocked = await call("spam/block", { ...sender, hard: value("effect") === "hard" });
+      return afterwards ? `${t("{name} was blocked.", { name: sender.jid })} ${await afterwards(value)}` : blocked;
     },
   });
 }
 
 /** @param {string} jid */
 function remove(jid) {
-  ask({ title: "Remove entry", description: `Only the shared lists apply to ${jid} then.`, submit: "Remove entry",
-    run: () => call("spam/unblock", { jid }) });
+  ask({
+    title: t("Remove entry"),
+    description: t("Only the shared lists apply to {name} then.", { name: jid }),
+    submit: t("Remove entry"),
+    done: t("{name} was removed", { name: jid }),
+    run: () => call("spam/unblock", { jid }),
+  });
 }

@@ -2,10 +2,12 @@
 
 import { messageOf } from "../lib/api.js";
 import { h, uniqueId } from "../lib/dom.js";
+import { SITE } from "../lib/site.js";
+import { t } from "../lib/texts.js";
 import { textField } from "./fields.js";
 import { form } from "./form.js";
 import { refresh } from "./loader.js";
-import { button, notice } from "./parts.js";
+import { button, inEnglish, notice } from "./parts.js";
 import { toast } from "./toast.js";
 
 /** @import { Child } from "../lib/dom.js" */
@@ -17,6 +19,7 @@ import { toast } from "./toast.js";
  * @property {Child} [description] The consequences.
  * @property {Child} [fields]
  * @property {string} submit The text of the button that confirms.
+ * @property {string} [done] The confirmation on the users' site, in place of the server's English message.
  * @property {boolean} [isDestructive]
  * @property {string} [typeToConfirm] A name that the user must type, for actions that delete data permanently.
  * @property {(value: Values) => Promise<{message: string, warnings?: string[]} | string | (() => void)>} run
@@ -27,33 +30,34 @@ import { toast } from "./toast.js";
  * Asks for input or confirmation, runs an action, and reloads the page's data.
  * @param {Action} action
  */
-export function ask({ title, description, fields, submit, isDestructive, typeToConfirm, run }) {
+export function ask({ title, description, fields, submit, done, isDestructive, typeToConfirm, run }) {
   const content = [
     description && h("p", {}, description),
     fields,
-    typeToConfirm && textField("confirmation", `Type ${typeToConfirm} to confirm`),
+    typeToConfirm && textField("confirmation", t("Type {name} to confirm", { name: typeToConfirm })),
   ].flat();
   const dialog = open(title, form({
     content,
     submit,
     isDestructive,
-    cancel: button("Cancel", () => dialog.close()),
+    cancel: button(t("Cancel"), () => dialog.close()),
     async run(value) {
       if (typeToConfirm && value("confirmation").trim() !== typeToConfirm) {
-        throw new Error(`The confirmation must be exactly ${typeToConfirm}.`);
+        throw new Error(t("The confirmation must be exactly {name}.", { name: typeToConfirm }));
       }
       const outcome = await run(value).catch((error) => {
         // Closing the dialog does not cancel the command.
-        if (!dialog.open) toast(`${title} failed. ${messageOf(error)}`, "failed");
+        if (!dialog.open) toast(`${t("{action} failed.", { action: title })} ${messageOf(error)}`, "failed");
         throw error;
       });
       dialog.close();
       if (typeof outcome === "function") return outcome();
+      const message = typeof outcome === "string" ? outcome : (SITE && done) || outcome.message;
       if (typeof outcome !== "string" && outcome.warnings?.length) {
         const warnings = outcome.warnings.map((warning) => notice("warning", messageOf(warning)));
-        return show(title, h("p", {}, outcome.message), ...warnings);
+        return show(title, h("p", {}, message), inEnglish(warnings));
       }
-      toast(typeof outcome === "string" ? outcome : outcome.message);
+      toast(message);
       refresh();
     },
   }));
@@ -65,7 +69,7 @@ export function ask({ title, description, fields, submit, isDestructive, typeToC
  * @param {Child[]} content
  */
 export function show(title, ...content) {
-  const done = button("Done", () => dialog.close(), { kind: "primary" });
+  const done = button(t("Done"), () => dialog.close());
   const dialog = open(title, h("div", { class: "form" }, ...content, h("div", { class: "actions" }, done)));
   dialog.addEventListener("close", refresh);
 }

@@ -1,6 +1,7 @@
 // Form controls, each with its label.
 
 import { h, uniqueId } from "../lib/dom.js";
+import { t } from "../lib/texts.js";
 import { icon } from "./icons.js";
 import { button } from "./parts.js";
 
@@ -48,8 +49,41 @@ export function selectField(name, label, choices, options = {}) {
  * @param {{hint?: Child, isChecked?: boolean}} options
  */
 export function checkbox(name, label, { hint, isChecked }) {
-  return h("label", { class: "checkbox" }, h("input", { type: "checkbox", name, checked: isChecked }),
-    h("span", {}, label, hint && h("small", {}, hint)));
+  return choice({ type: "checkbox", name, checked: isChecked }, label, hint);
+}
+
+/**
+ * Selects one of several domains. With one domain, there is nothing to ask.
+ * @param {string[]} domains
+ * @param {string} [value]
+ */
+export function domainField(domains, value) {
+  if (domains.length === 1) return h("input", { type: "hidden", name: "domain", value: domains[0] });
+  return selectField("domain", t("Domain"), domains, { value });
+}
+
+/**
+ * Radio buttons, of which the first is selected.
+ * @param {string} name
+ * @param {string} label
+ * @param {[value: string, text: string, hint: string][]} choices
+ */
+export function radioField(name, label, choices) {
+  return h("fieldset", {}, h("legend", { class: "visually-hidden" }, label), choices.map(([value, text, hint], index) =>
+    choice({ type: "radio", name, value, checked: index === 0 }, text, hint)));
+}
+
+/**
+ * A checkbox or a radio button. The hint describes it, and is not part of its name.
+ * @param {Attributes} attributes
+ * @param {string} label
+ * @param {Child} [hint]
+ */
+export function choice(attributes, label, hint) {
+  const [labelId, hintId] = [uniqueId(), uniqueId()];
+  return h("label", { class: "checkbox" },
+    h("input", { ...attributes, "aria-labelledby": labelId, "aria-describedby": Boolean(hint) && hintId }),
+    h("span", {}, h("span", { id: labelId }, label), hint && h("small", { id: hintId }, hint)));
 }
 
 /**
@@ -60,7 +94,7 @@ export function checkbox(name, label, { hint, isChecked }) {
  */
 export function newPasswordField(name, label, options = {}) {
   const input = h("input", { name, type: "password", ...PLAIN_TEXT, autocomplete: "new-password" });
-  const generate = button("Generate", () => {
+  const generate = button(t("Generate"), () => {
     const letters = [...crypto.getRandomValues(new Uint8Array(20))].map((byte) => PASSWORD_LETTERS[byte % 32]);
     input.value = letters.join("").replace(/.{5}(?=.)/g, "$&-");
     input.type = "text";
@@ -76,11 +110,11 @@ export function newPasswordField(name, label, options = {}) {
  */
 export function copyField(label, value) {
   const input = h("input", { class: "monospace", readonly: true, value });
-  const copy = button("Copy", async () => {
+  const copy = button(t("Copy"), async () => {
     input.select();
     // The clipboard is unavailable over plain HTTP, except on localhost. The selection remains for that case.
     const isCopied = await navigator.clipboard?.writeText(value).then(() => true, () => false);
-    copy.replaceChildren(icon(isCopied ? "ok" : "copy"), isCopied ? "Copied" : "Selected");
+    copy.replaceChildren(icon(isCopied ? "ok" : "copy"), isCopied ? t("Copied") : t("Selected"));
   }, { icon: "copy", about: label });
   return field(label, input, {}, copy);
 }
@@ -141,8 +175,8 @@ export function valuesOf(form) {
  * @param {Attributes} attributes
  */
 function select(choices, selected, attributes) {
-  return h("select", attributes, choices.map((choice) => {
-    const [value, text] = typeof choice === "string" ? [choice, choice] : choice;
+  return h("select", attributes, choices.map((entry) => {
+    const [value, text] = typeof entry === "string" ? [entry, entry] : entry;
     return h("option", { value, selected: value === selected }, text);
   }));
 }
@@ -159,7 +193,7 @@ function field(label, control, { hint, isOptional }, companion) {
   control.required = !isOptional;
   if (hint) control.setAttribute("aria-describedby", hintId);
   return h("div", { class: "field" },
-    h("label", { for: control.id }, label, isOptional && h("span", { class: "muted" }, " (optional)")),
+    h("label", { for: control.id }, label, isOptional && h("span", { class: "muted" }, ` ${t("(optional)")}`)),
     h("div", { class: "control" }, control, companion),
     hint && h("small", { id: hintId }, hint));
 }

@@ -1,9 +1,8 @@
 // A form that runs an action once at a time, and shows its error.
 
-import { messageOf } from "../lib/api.js";
 import { fill, h } from "../lib/dom.js";
 import { valuesOf } from "./fields.js";
-import { notice } from "./parts.js";
+import { failure } from "./parts.js";
 
 /** @import { Child } from "../lib/dom.js" */
 
@@ -21,6 +20,9 @@ export function form({ content, submit, run, isDestructive, cancel }) {
   const problem = h("div", { class: "problem" });
   const submitButton = h("button", { class: `button ${isDestructive ? "destructive" : "primary"}` }, submit);
   const element = h("form", { class: "form" }, content, problem, h("div", { class: "actions" }, cancel, submitButton));
+  // The browser cannot report an invalid field that is collapsed.
+  element.addEventListener("invalid", ({ target }) =>
+    target instanceof Element && target.closest("details")?.setAttribute("open", ""), true);
   element.addEventListener("submit", async (event) => {
     event.preventDefault();
     // The button is not disabled, because it would lose the focus.
@@ -30,7 +32,7 @@ export function form({ content, submit, run, isDestructive, cancel }) {
     try {
       await run(valuesOf(element));
     } catch (error) {
-      fill(problem, notice("failed", messageOf(error)));
+      fill(problem, failure(error));
     } finally {
       submitButton.ariaBusy = null;
     }

@@ -1,7 +1,7 @@
 // Links to accounts.
 
 import { h } from "../lib/dom.js";
-import { splitJid } from "../lib/domains.js";
+import { shortName, splitJid } from "../lib/domains.js";
 import { href } from "../lib/router.js";
 import { may } from "../lib/session.js";
 
@@ -13,5 +13,5 @@ import { may } from "../lib/session.js";
 export function accountLink(jid, domains) {
   const { local, domain } = splitJid(jid);
   const isAccount = local && domains.includes(domain) && may("account/getUserDetails");
-  return isAccount ? h("a", { href: href("accounts", `${local}@${domain}`) }, jid) : h("span", {}, jid);
+  return isAccount ? h("a", { href: href("accounts", `${local}@${domain}`) }, shortName(jid)) : h("span", {}, jid);
 }

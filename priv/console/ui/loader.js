@@ -2,6 +2,7 @@
 
 import { messageOf } from "../lib/api.js";
 import { fill, h } from "../lib/dom.js";
+import { t } from "../lib/texts.js";
 import { icon } from "./icons.js";
 import { button } from "./parts.js";
 
@@ -63,7 +64,7 @@ export function refresh() {
  * @param {Child} [action]
  */
 export function emptyState(name, title, explanation, action) {
-  return h("div", { class: "state" }, h("div", { class: "state-icon" }, icon(name)), h("h3", {}, title),
+  return h("div", { class: "state" }, h("div", { class: "state-icon" }, icon(name)), h("h2", {}, title),
     explanation && h("p", {}, explanation), action);
 }
 
@@ -80,14 +81,15 @@ export function emptyLine(text) {
  * @param {() => unknown} retry
  */
 function errorState(error, retry) {
-  const state = emptyState("failed", "Failed to load", messageOf(error), button("Try again", () => retry(), { icon: "refresh" }));
+  const again = button(t("Try again"), () => retry(), { icon: "refresh" });
+  const state = emptyState("failed", t("Failed to load"), messageOf(error), again);
   state.classList.add("failed");
   state.role = "alert";
   return state;
 }
 
 function placeholder() {
-  return h("div", { class: "placeholder", role: "status", "aria-label": "Loading" }, h("i"), h("i"), h("i"));
+  return h("div", { class: "placeholder", role: "status", "aria-label": t("Loading") }, h("i"), h("i"), h("i"));
 }
 
 /**

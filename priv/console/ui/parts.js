@@ -1,7 +1,9 @@
 // The small building blocks of pages.
 
+import { messageOf, translationOf } from "../lib/api.js";
 import { h, uniqueId } from "../lib/dom.js";
 import { absoluteTime, relativeTime } from "../lib/format.js";
+import { LANGUAGE, t } from "../lib/texts.js";
 import { icon } from "./icons.js";
 
 /** @import { Child } from "../lib/dom.js" */
@@ -75,6 +77,31 @@ export function notice(tone, ...content) {
 }
 
 /**
+ * The notice of a failed action. A translation knows only the error's code, so the server's message follows it.
+ * @param {unknown} error
+ */
+export function failure(error) {
+  return notice("failed", messageOf(error), translationOf(error) && error instanceof Error && inEnglish(error.message));
+}
+
+/**
+ * Text from the server, which is not translated. A page in another language shows it on request.
+ * @param {Child[]} content
+ */
+export function inEnglish(...content) {
+  const text = h("div", { class: "stack", lang: "en" }, ...content);
+  return LANGUAGE === "en" ? text : collapsed(t("Details (in English)"), text);
+}
+
+/**
+ * @param {string} title
+ * @param {Child[]} content
+ */
+export function collapsed(title, ...content) {
+  return h("details", { class: "collapsed" }, h("summary", {}, title), h("div", { class: "stack" }, ...content));
+}
+
+/**
  * A large figure with its name.
  * @param {string} name
  * @param {Child} value
@@ -104,7 +131,7 @@ export function facts(entries) {
  * @param {string | null | undefined} value
  * @param {string} [absent]
  */
-export function time(value, absent = "Never") {
+export function time(value, absent = t("Never")) {
   return value ? h("time", { datetime: value, title: absoluteTime(value) }, relativeTime(value)) : muted(absent);
 }
 

@@ -2,26 +2,32 @@
 
 import { call } from "../lib/api.js";
 import { fill, h } from "../lib/dom.js";
+import { splitJid } from "../lib/domains.js";
 import { counted } from "../lib/format.js";
 import { currentRoute, href } from "../lib/router.js";
 import { caller, may, signOut } from "../lib/session.js";
-import { SECTIONS } from "../pages/index.js";
+import { BRAND, SITE, hasWebClient, signOutOfSite } from "../lib/site.js";
+import { t, translationNote } from "../lib/texts.js";
+import { sections } from "../pages/index.js";
 import { icon } from "./icons.js";
 import { emptyState } from "./loader.js";
 import { card, iconButton, pageHeader, twoLines } from "./parts.js";
 import { currentTheme, switchTheme } from "./theme.js";
+import { toast } from "./toast.js";
 
 /** @import { Route } from "../lib/router.js" */
 
 /** @param {() => void} onSignOut */
 export function createShell(onSignOut) {
   const main = h("main", { tabindex: -1 });
-  const menuButton = iconButton("menu", "Menu", () => setMenuOpen(menuButton.ariaExpanded !== "true"));
+  const menuButton = iconButton("menu", t("Menu"), () => setMenuOpen(menuButton.ariaExpanded !== "true"));
+  const brand = h("a", { class: "brand", href: href("") }, h("img", { src: BRAND.logo, alt: "" }), h("span", {}, BRAND.name));
   const sidebar = h("div", { class: "sidebar" },
-    h("header", {}, h("a", { class: "brand", href: href("") }, h("img", { src: "logo.svg", alt: "" }), "Meerkat"), menuButton),
+    h("header", {}, brand, menuButton),
     navigation(),
-    callerBox(onSignOut));
-  const skip = h("button", { class: "button skip", onclick: () => main.focus() }, "Skip to content");
+    SITE && siteLinks(),
+    SITE ? accountBox() : callerBox(onSignOut));
+  const skip = h("button", { class: "button skip", onclick: () => main.focus() }, t("Skip to content"));
   let shown = new AbortController();
 
   /** @param {boolean} isOpen */
@@ -55,7 +61,7 @@ export function createShell(onSignOut) {
       link.ariaCurrent = link.getAttribute("href") === href(route.name) ? "page" : null;
     }
     const heading = main.querySelector("h1");
-    document.title = `${heading?.textContent} · Meerkat`;
+    document.title = `${heading?.textContent} · ${BRAND.name}`;
     setMenuOpen(false);
     scrollTo(0, 0);
     if (takesFocus) heading?.focus({ preventScroll: true });
@@ -77,18 +83,18 @@ export function createShell(onSignOut) {
  * @param {AbortSignal} signal
  */
 function render(route, signal) {
-  const page = SECTIONS.flatMap(({ pages }) => pages).find(({ name }) => name === route.name);
-  const home = h("a", { class: "button", href: href("") }, "Go to the overview");
-  if (!page) return [pageHeader("Page not found"), card({}, emptyState("search", "The console has no such page", null, home))];
+  const page = sections().flatMap(({ pages }) => pages).find(({ name }) => name === route.name);
+  const home = h("a", { class: "button", href: href("") }, t("Go to the overview"));
+  if (!page) return [pageHeader(t("Page not found")), card({}, emptyState("search", t("There is no such page"), null, home))];
   if (page.needs && !may(page.needs)) {
-    const explanation = `This page needs the command ${page.needs}, which your role or domains do not include.`;
-    return [pageHeader(page.title), card({}, emptyState("lock", "You have no access to this page", explanation, home))];
+    const explanation = !SITE && `This page needs the command ${page.needs}, which your role or domains do not include.`;
+    return [pageHeader(page.title), card({}, emptyState("lock", t("You have no access to this page"), explanation, home))];
   }
   return (route.subject && page.detail ? page.detail : page.render)(route, signal);
 }
 
 function navigation() {
-  return h("nav", { "aria-label": "Pages" }, SECTIONS.map(({ title, pages }) => {
+  return h("nav", { class: "pages", "aria-label": t("Pages") }, sections().map(({ title, pages }) => {
     const allowed = pages.filter(({ needs }) => !needs || may(needs));
     return allowed.length > 0 && h("div", { role: "group", "aria-label": title },
       title && h("div", { class: "nav-title", "aria-hidden": "true" }, title),
@@ -99,11 +105,6 @@ function navigation() {
 /** @param {() => void} onSignOut */
 function callerBox(onSignOut) {
   const { name, role, domains } = caller();
-  const themeText = () => `Theme: ${currentTheme()}`;
-  const theme = iconButton("theme", themeText(), () => {
-    switchTheme();
-    theme.ariaLabel = theme.title = themeText();
-  });
   const leave = iconButton("signOut", "Sign out", async () => {
     // The link of `meerkatctl console` may still be in a terminal or in the browser's history.
     const linkToken = /^token:(console-[0-9a-f]{8})$/.exec(name)?.[1];
@@ -114,5 +115,34 @@ function callerBox(onSignOut) {
     await Promise.allSettled([revoking]);
   });
   const rights = domains ? `${role}, ${counted(domains.length, "domain")}` : role;
-  return h("footer", {}, twoLines(name.replace(/^(token|user):/, ""), rights), theme, leave);
+  return h("footer", {}, twoLines(name.replace(/^(token|user):/, ""), rights), themeButton(), leave);
+}
+
+function themeButton() {
+  const text = () => ({ light: t("Theme: light"), dark: t("Theme: dark") })[currentTheme()] ?? t("Theme: system");
+  const element = iconButton("theme", text(), () => {
+    switchTheme();
+    element.ariaLabel = element.title = text();
+  });
+  return element;
+}
+
+function siteLinks() {
+  const chat = h("a", { href: "../chat/", hidden: true }, icon("chat"), t("Chat in this browser"));
+  void hasWebClient().then((isServed) => (chat.hidden = !isServed));
+  const leave = async () => {
+    if (await signOutOfSite()) location.replace("../account/");
+    else toast(t("You could not be signed out. Try again."), "failed");
+  };
+  return h("nav", { class: "site-links", "aria-label": BRAND.name },
+    h("a", { href: "../" }, icon("home"), t("Home")),
+    chat,
+    h("a", { href: "../account/" }, icon("person"), t("Your account")),
+    h("button", { type: "button", onclick: leave }, icon("signOut"), t("Sign out")),
+    translationNote() && h("p", { class: "detail" }, translationNote()));
+}
+
+function accountBox() {
+  const { local, domain } = splitJid(caller().name.replace(/^\w+:/, ""));
+  return h("footer", {}, twoLines(local, domain), themeButton());
 }

@@ -1,10 +1,9 @@
 // Tables. On a narrow screen, each row becomes a list of labelled values.
 
-import { messageOf } from "../lib/api.js";
 import { fill, h } from "../lib/dom.js";
-import { number } from "../lib/format.js";
+import { t } from "../lib/texts.js";
 import { loader } from "./loader.js";
-import { button, muted, notice } from "./parts.js";
+import { button, failure, muted } from "./parts.js";
 
 /** @import { Page } from "../lib/api.js" */
 /** @import { Child } from "../lib/dom.js" */
@@ -14,7 +13,7 @@ import { button, muted, notice } from "./parts.js";
  * @typedef {object} Column
  * @property {string} name
  * @property {(row: Row) => Child} cell
- * @property {"number" | "actions" | "wide"} [kind]
+ * @property {"number" | "actions" | "wide" | "secondary"} [kind] A narrow screen omits a secondary column.
  */
 
 const PAGE_SIZE = 50;
@@ -79,15 +78,15 @@ function growingTable(first, loadNext, columns) {
    */
   function offerMore(next, problem) {
     if (next === null) return fill(footer);
-    const more = button("Show more", async () => {
+    const more = button(t("Show more"), async () => {
       more.disabled = true;
       try {
         append(await loadNext(next))?.focus({ preventScroll: true });
       } catch (error) {
-        offerMore(next, notice("failed", messageOf(error)));
+        offerMore(next, failure(error));
       }
     });
-    return fill(footer, problem, muted(`Showing the first ${number(body.childElementCount)}`), more);
+    return fill(footer, problem, muted(t("Showing the first {count}", { count: body.childElementCount })), more);
   }
 
   append(first);

@@ -21,7 +21,7 @@ macro_rules! files {
 }
 
 /// The name and the content of each file.
-const FILES: &[(&str, &str)] = files![
+pub(super) const FILES: &[(&str, &str)] = files![
     "console.css",
     "index.html",
     "lib/api.js",
@@ -32,6 +32,8 @@ const FILES: &[(&str, &str)] = files![
     "lib/format.js",
     "lib/router.js",
     "lib/session.js",
+    "lib/site.js",
+    "lib/texts.js",
     "logo.svg",
     "main.js",
     "pages/account-actions.js",
@@ -40,6 +42,7 @@ const FILES: &[(&str, &str)] = files![
     "pages/account.js",
     "pages/accounts.js",
     "pages/audit.js",
+    "pages/calls.js",
     "pages/certificates.js",
     "pages/cluster.js",
     "pages/command.js",
@@ -53,22 +56,29 @@ const FILES: &[(&str, &str)] = files![
     "pages/jobs.js",
     "pages/logs.js",
     "pages/overview.js",
+    "pages/report-actions.js",
     "pages/reported-messages.js",
     "pages/reports.js",
     "pages/room-settings.js",
     "pages/room.js",
     "pages/rooms.js",
     "pages/sign-in.js",
+    "pages/site-overview.js",
     "pages/spam.js",
-    "pages/calls.js",
     "pages/tokens.js",
+    "pages/usage.js",
     "pages/webhooks.js",
+    "texts/de.json",
+    "texts/es.json",
+    "texts/fr.json",
+    "ui/account-picker.js",
     "ui/chart.js",
     "ui/dialog.js",
     "ui/fields.js",
     "ui/filtered.js",
     "ui/form.js",
     "ui/icons.js",
+    "ui/link-sharing.js",
     "ui/links.js",
     "ui/loader.js",
     "ui/parts.js",
@@ -94,10 +104,11 @@ pub(super) fn routes() -> Router<Arc<AdminSite>> {
     routes
 }
 
-fn respond(name: &str, content: &'static str) -> Response {
+pub(super) fn respond(name: &str, content: &'static str) -> Response {
     let content_type = match name.rsplit('.').next() {
         Some("html") => "text/html; charset=utf-8",
         Some("css") => "text/css; charset=utf-8",
+        Some("json") => "application/json",
         Some("svg") => "image/svg+xml",
         _ => "text/javascript; charset=utf-8",
     };

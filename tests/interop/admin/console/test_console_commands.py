@@ -1,14 +1,11 @@
 """The server's side of the console: its files, its link, and the commands that were added for its pages."""
 import json
 from datetime import UTC, datetime
-from pathlib import Path
 
 import pytest
 from meerkat_tests import http
 from meerkat_tests.server import DOMAIN, OTHER_DOMAIN, SUBDOMAIN, unique
-from support.console import report, upload
-
-SOURCE = Path(__file__).parents[4] / "priv/console"
+from support.console import SOURCE, report, upload
 
 
 def test_every_file_is_served_under_the_policy(server):

@@ -1,9 +1,11 @@
 """Creates what the pages of the console show, as users do."""
+from pathlib import Path
 from urllib.parse import urlsplit
 from xml.sax.saxutils import escape, quoteattr
 
 from meerkat_tests import http
 
+SOURCE = Path(__file__).parents[4] / "priv/console"
 PAGES = {
     "": "Overview", "accounts": "Accounts", "groups": "Groups", "invitations": "Invitations", "rooms": "Rooms",
     "reports": "Spam reports", "spam": "Block lists", "domains": "Domains", "federation": "Federation", "calls": "Calls",
@@ -27,11 +29,14 @@ def report(session, jid, text, reason="spam", cited=()):
     assert answer.type == "result"
 
 
-def upload(session, name, content=b"content"):
-    """Uploads a file (XEP-0363)."""
+def upload(session, name, content=b"content", media_type=None):
+    """Uploads a file (XEP-0363), and returns its path."""
     account, namespace = session.account, "urn:xmpp:http:upload:0"
-    request = f"<request xmlns='{namespace}' filename={quoteattr(name)} size='{len(content)}'/>"
+    typed = f" content-type='{media_type}'" if media_type else ""
+    request = f"<request xmlns='{namespace}' filename={quoteattr(name)} size='{len(content)}'{typed}/>"
     put = session.ask("get", request, f"upload.{account.domain}").xml.find(f".//{{{namespace}}}put")
     url, headers = urlsplit(put.get("url")), {header.get("name"): header.text for header in put}
     path = f"{url.path}?{url.query}" if url.query else url.path
+    headers |= {"Content-Type": media_type} if media_type else {}
     assert http.request(account.server.http_port, "PUT", path, content, headers).status == 201
+    return url.path
