@@ -1,9 +1,49 @@
 //! The options and modules of MongooseIM that have no conversion of their own.
 
 use crate::note::Label;
-use crate::unread::UnreadKeys;
+use crate::unread::{UnreadKeys, has_descendant, is_false, is_listed, is_on};
+
+const MESSAGE_FORMATS: &str = "mam_message_xml mam_message_eterm mam_message_compressed_eterm";
 
 pub const UNREAD: UnreadKeys = UnreadKeys {
+    conditional: &[
+        (
+            "mod_smart_markers",
+            |module, _| module.get("keep_private").flag(),
+            Label::LessPrivate,
+            "`keep_private` is not supported, so the other participants receive a user's chat markers",
+        ),
+        (
+            "equal_occupants",
+            is_on,
+            Label::MoreOpen,
+            "the creator of a MUC Light room is its owner, who can remove members and destroy it",
+        ),
+        (
+            "hidden_components",
+            is_on,
+            Label::LessPrivate,
+            "users can discover a [[component]] on the domains in its `hosts`",
+        ),
+        (
+            "db_message_format",
+            |format, _| !is_listed(MESSAGE_FORMATS, format.scalar().unwrap_or_default()),
+            Label::LessPrivate,
+            "your module no longer encodes or encrypts the archived messages",
+        ),
+        (
+            "affiliations",
+            |list, _| has_descendant(list, &|key| key.scalar() == Some("outcast")),
+            Label::MoreOpen,
+            "a new room has no bans",
+        ),
+        (
+            "allow_multiple_owners",
+            is_false,
+            Label::NotUsed,
+            "a MUC Light room always has one owner",
+        ),
+    ],
     known: &[
         (
             "same_mam_id_for_peers",
@@ -24,11 +64,6 @@ pub const UNREAD: UnreadKeys = UnreadKeys {
             "conflict_behaviour",
             Label::Changed,
             "set `several` in each [[component]]",
-        ),
-        (
-            "hidden_components",
-            Label::Changed,
-            "`hosts` in a [[component]] has the domains that list it",
         ),
         (
             "max_stanza_size",
@@ -72,7 +107,7 @@ pub const UNREAD: UnreadKeys = UnreadKeys {
         ),
         (
             "mod_sic mod_amp mod_auth_token mod_keystore mod_global_distrib mod_jingle_sip mod_muc_log mod_smart_markers \
-             mod_offline_stub mod_offline_chatmarkers mongoose_client_api*",
+             mod_offline_chatmarkers mongoose_client_api* rooms_per_page",
             Label::Lost,
             "not supported",
         ),
@@ -81,7 +116,7 @@ pub const UNREAD: UnreadKeys = UnreadKeys {
         max_fsm_queue hibernate* cache cache_* mod_cache_users async_writer db_message_format user_prefs_store \
         rdbms_server_type all_metrics_are_global users_number_estimate dhfile shared versioning store_current_id \
         service_mongoose_system_metrics service_admin_extra service_domain_db language transport \
-        users_can_see_hidden_services add_acl ciphers outgoing_pools redis sasl_external timeout_action ping_interval \
+        users_can_see_hidden_services hidden_components add_acl outgoing_pools redis sasl_external timeout_action ping_interval \
         ping_req_timeout last_item_cache backwards_compatible_session allow_multiple_connections",
     restrictive: &[
         (

@@ -1,5 +1,7 @@
 //! Reports the keys that a conversion did not read.
 
+mod tls;
+
 use crate::draft::Draft;
 use crate::files::is_match;
 use crate::note::Label;
@@ -16,12 +18,41 @@ const PROTECTIVE: &str = "*limit* *quota* *max* min_* *_per_* *shaper* *throttle
     *hid* *priva* *secur* *verif* *auth* *password* *polic* *enforce* *encrypt* *anonym* *expir* *filter* *ttl* \
     *spam* *ban* *permi* *archiv* *members* *cors* exclude_* use_ipv4";
 
+/// Decides from a key's value and the converted settings whether a note applies.
+type Condition = fn(&Node, &Draft) -> bool;
+type Conditional = (&'static str, Condition, Label, &'static str);
+
+/// The defaults of PubSub nodes that MongooseIM inherited from ejabberd.
+const NODE_DEFAULTS: [Conditional; 3] = [
+    (
+        "persist_items",
+        is_false,
+        Label::LessPrivate,
+        "a new node stores its items, unless its owner turns that off",
+    ),
+    (
+        "purge_offline",
+        is_on,
+        Label::LessPrivate,
+        "items stay when their publisher goes offline",
+    ),
+    (
+        "subscribe",
+        is_false,
+        Label::MoreOpen,
+        "a new node accepts subscriptions, unless its owner turns that off",
+    ),
+];
+
 /// Classifies unread keys by name. A string of patterns separates them by spaces, and the first
 /// match in the order of the fields applies.
 pub struct UnreadKeys {
+    /// Keys whose note depends on their value. With other values, the next fields apply.
+    pub conditional: &'static [Conditional],
     /// Keys whose effect is known, with their note.
     pub known: &'static [(&'static str, Label, &'static str)],
-    /// Keys that concern only the old server's internals, or a module that is not loaded.
+    /// Keys that concern only the old server's internals, or a module that is not loaded. No value
+    /// of them may restrict access, TLS or privacy. A wildcard matches no module.
     pub irrelevant: &'static str,
     /// Keys that restrict access, with the missing feature and the consequence of removing them.
     pub restrictive: &'static [(&'static str, &'static str, &'static str)],
@@ -35,7 +66,10 @@ impl UnreadKeys {
                     Content::Code(reason) => format!("Lua code is not executed, and {reason}: replace the expression with its value"),
                     _ => "the value is not valid for this key".to_owned(),
                 });
-            } else if was_touched(node) || (node.name.is_empty() && node.children().len() == 1) {
+            } else if was_touched(node)
+                || tls::is_section(node)
+                || (node.name.is_empty() && node.children().len() == 1)
+            {
                 self.report(node, draft);
             } else if node.is_overridden() {
                 draft.ignore(node);
@@ -51,15 +85,24 @@ impl UnreadKeys {
     }
 
     fn classify(&self, node: &Node, is_module: bool, draft: &mut Draft) {
+        if !is_module {
+            tls::convert(node, draft);
+        }
+        if node.was_read() {
+            return;
+        }
         let matches = |patterns| is_listed(patterns, &node.name);
-        let is_empty = matches!(&node.content, Content::Children(list) if list.is_empty());
-        let is_off = !is_module && (is_empty || node.scalar() == Some("false"));
-        // A wildcard must not hide an access rule.
+        let is_off = !is_module && !is_on(node, draft);
+        // A wildcard must not hide an access rule, or a module that was written after this list.
         let mut irrelevant = self.irrelevant.split_whitespace();
         let is_irrelevant = irrelevant.any(|pattern| {
-            matches(pattern) && (!matches(RESTRICTIVE) || is_listed(RESTRICTIVE, pattern))
+            matches(pattern)
+                && (!matches(RESTRICTIVE) || is_listed(RESTRICTIVE, pattern))
+                && !(is_module && pattern.contains('*'))
         });
-        if let Some((_, label, message)) =
+        if let Some((.., label, message)) = self.find_conditional(node, draft) {
+            draft.note(node, *label, message);
+        } else if let Some((_, label, message)) =
             self.known.iter().find(|(patterns, ..)| matches(patterns))
         {
             draft.note(node, *label, message);
@@ -89,14 +132,43 @@ impl UnreadKeys {
                 Label::Unknown,
                 "not converted; check whether it was a limit or a protection",
             );
+        } else if has_descendant(node, &|key| {
+            NODE_DEFAULTS.iter().any(|(name, ..)| *name == key.name)
+        }) {
+            self.report(node, draft);
         } else {
             draft.note(node, Label::Lost, "not converted");
         }
     }
+
+    fn find_conditional(&self, node: &Node, draft: &Draft) -> Option<&Conditional> {
+        let mut all = self.conditional.iter().chain(&NODE_DEFAULTS);
+        all.find(|(patterns, applies, ..)| is_listed(patterns, &node.name) && applies(node, draft))
+    }
+}
+
+pub fn is_false(node: &Node, _: &Draft) -> bool {
+    node.scalar() == Some("false")
+}
+
+/// Whether a value is neither false nor an empty list.
+pub fn is_on(node: &Node, draft: &Draft) -> bool {
+    let is_empty = matches!(&node.content, Content::Children(list) if list.is_empty());
+    !is_empty && !is_false(node, draft)
+}
+
+pub fn has_descendant(node: &Node, is_wanted: &dyn Fn(&Node) -> bool) -> bool {
+    let mut children = node.children().iter();
+    children.any(|child| is_wanted(child) || has_descendant(child, is_wanted))
 }
 
 fn is_protective(node: &Node) -> bool {
-    is_listed(PROTECTIVE, &node.name)
+    let is_permissive = match node.scalar() {
+        Some("true") => node.name.starts_with("allow_") && !node.name.contains("only"),
+        Some("false") => is_listed("hide_* disable_*", &node.name),
+        _ => false,
+    };
+    (is_listed(PROTECTIVE, &node.name) && !is_permissive)
         || is_listed(RESTRICTIVE, &node.name)
         || node.children().iter().any(is_protective)
 }
