@@ -1,5 +1,6 @@
 //! The admin listeners (`[[listen.admin]]`): the routes of each service, and the state that they
 //! share. `auth` identifies the caller; each service then only translates requests into commands.
+//! `site` offers two of the services on the public HTTP listeners.
 
 #![warn(missing_docs)]
 
@@ -14,6 +15,7 @@ mod graphql;
 mod mongooseim_rest;
 #[cfg(not(feature = "graphql"))]
 mod no_graphql;
+mod site;
 
 use std::sync::Arc;
 
@@ -29,6 +31,7 @@ use meerkat_config::{AdminListener, AdminService};
 use tokio::sync::Semaphore;
 
 use self::auth::RememberedPasswords;
+pub use self::site::connect_site;
 
 /// The content types of responses that never end.
 const STREAM_TYPES: [&str; 3] = [
@@ -53,12 +56,7 @@ pub struct AdminSite {
 
 /// Returns the routes of a listener.
 pub fn routes(admin: Arc<Admin>, listener: &AdminListener) -> Router {
-    let site = Arc::new(AdminSite {
-        admin,
-        listener: listener.clone(),
-        passwords: RememberedPasswords::default(),
-        running: Arc::new(Semaphore::new(MAX_RUNNING)),
-    });
+    let site = AdminSite::new(admin, listener.clone());
     let served = AdminService::ALL.iter();
     let served = served.filter(|service| listener.serves.contains(service));
     served
@@ -94,7 +92,11 @@ fn service_routes(service: AdminService, site: &Arc<AdminSite>) -> Router<Arc<Ad
     }
 }
 
-async fn add_headers(State(site): State<Arc<AdminSite>>, mut response: Response) -> Response {
+async fn add_headers(State(site): State<Arc<AdminSite>>, response: Response) -> Response {
+    with_headers(&site, response)
+}
+
+fn with_headers(site: &AdminSite, mut response: Response) -> Response {
     let headers = response.headers_mut();
     // Some commands concern only the node that runs them.
     if let Ok(node) = HeaderValue::try_from(site.admin.node.membership.name.to_string()) {
@@ -112,6 +114,15 @@ async fn add_headers(State(site): State<Arc<AdminSite>>, mut response: Response)
 }
 
 impl AdminSite {
+    fn new(admin: Arc<Admin>, listener: AdminListener) -> Arc<AdminSite> {
+        Arc::new(AdminSite {
+            admin,
+            listener,
+            passwords: RememberedPasswords::default(),
+            running: Arc::new(Semaphore::new(MAX_RUNNING)),
+        })
+    }
+
     /// Runs the commands of a request in their own task, so that a caller that disconnects does not
     /// cancel a change halfway. The task starts at once.
     pub fn detach<T: Send + 'static, F: Future<Output = T> + Send + 'static>(

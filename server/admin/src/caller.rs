@@ -43,6 +43,8 @@ string_enum! {
         AdHoc = "ad-hoc",
         /// The HTTP API.
         Http = "http",
+        /// The pages below `/admin/`, which accept only the commands with a `SiteRule`.
+        Site = "site",
         /// MongooseIM's GraphQL API.
         Graphql = "graphql",
         /// MongooseIM's admin REST API.
@@ -91,9 +93,10 @@ impl Caller {
         }
     }
 
-    /// Returns the account of an administrator who runs an ad-hoc command.
+    /// Returns the account of an administrator who runs a command from its client or on the site.
     pub fn administrator(&self) -> Option<BareJid> {
-        let name = (self.interface == Interface::AdHoc).then_some(&self.name)?;
+        let name =
+            matches!(self.interface, Interface::AdHoc | Interface::Site).then_some(&self.name)?;
         BareJid::parse(name).ok()
     }
 

@@ -20,7 +20,7 @@ use tokio::sync::OwnedSemaphorePermit;
 use super::audit::PendingRecord;
 use super::invocation::Invocation;
 use super::rule::KeyUse;
-use super::{Admin, AdminCommand, Caller, Code, Refusal, without_secrets};
+use super::{Admin, AdminCommand, Caller, Code, Interface, Refusal, without_secrets};
 
 /// The result of a command, or one item of its list. `Serialize` defines its JSON, and `Display`
 /// its text, without a final line break.
@@ -147,11 +147,12 @@ impl Admin {
     pub fn run<'a>(
         &'a self,
         caller: &'a Caller,
-        command: AdminCommand,
+        mut command: AdminCommand,
         output: &'a mut dyn Output,
     ) -> Fut<'a, Result<Completion, Refusal>> {
         Box::pin(async move {
-            let call = Invocation::new(&command);
+            let mut call = Invocation::new(&command);
+            let expanded = self.expand_shorthand(caller, &mut command, &mut call);
             let stops_server = command.stops_server();
             let record = PendingRecord::new(self, caller, &call);
             let (is_restricted, administrator) =
@@ -159,6 +160,7 @@ impl Admin {
             let of_caller = (is_restricted || administrator.is_some()).then(|| Admin {
                 user: caller.account.clone(),
                 administrator,
+                is_on_site: caller.interface == Interface::Site,
                 is_restricted,
                 caller_session: caller.session,
                 caller_login: caller.login.clone(),
@@ -166,7 +168,11 @@ impl Admin {
                 ..self.clone()
             });
             let admin = of_caller.as_ref().unwrap_or(self);
-            let outcome = match self.admit(caller, &call).await {
+            let admitted = match expanded {
+                Ok(()) => self.admit(caller, &call).await,
+                Err(refusal) => Err(refusal),
+            };
+            let outcome = match admitted {
                 Ok(_permit) => {
                     record.start();
                     match &caller.idempotency_key {

@@ -1,12 +1,12 @@
 //! A parsed command as the rights check and the audit log see it: its name, its rule, and the
 //! values of the rule's targets.
 
-use serde_json::Value;
+use serde_json::{Value, json};
 use xmpp_core::{Kind, Stanza, Type};
 
 use super::commands::stanza;
 use super::rule::{KeyUse, Rule, Target};
-use super::{AdminCommand, catalog};
+use super::{AdminCommand, Code, Refusal, catalog};
 
 /// One call of a command.
 pub struct Invocation {
@@ -38,6 +38,16 @@ impl Invocation {
             name,
             arguments,
         }
+    }
+
+    /// Builds the command again, after its arguments have been changed.
+    pub(super) fn to_command(&self) -> Result<AdminCommand, Refusal> {
+        let wrap = |inside, word: &str| json!({ word: inside });
+        let command = self.name.rsplit('/').fold(self.arguments.clone(), wrap);
+        // The control socket reads bytes too, so both share one compiled deserializer. Serde's
+        // message may quote a password.
+        serde_json::from_slice(command.to_string().as_bytes())
+            .map_err(|_| Refusal::new(Code::BadRequest, "the arguments are invalid"))
     }
 
     /// Returns the command's use of an idempotency key.
@@ -98,6 +108,23 @@ impl Invocation {
         let mut found = Vec::new();
         collect_texts(&self.arguments, path, &mut found);
         found.into_iter()
+    }
+
+    /// Like [`Self::texts`], for changing them. It finds nothing inside an argument in JSON.
+    pub(super) fn texts_mut(&mut self, key: &str) -> impl Iterator<Item = &mut String> {
+        let value = self.arguments.get_mut(key).and_then(|value| match value {
+            Value::Object(group) => group.get_mut(key),
+            _ => Some(value),
+        });
+        let values = match value {
+            Some(Value::Array(items)) => items.as_mut_slice(),
+            Some(single) => std::slice::from_mut(single),
+            None => &mut [],
+        };
+        values.iter_mut().filter_map(|value| match value {
+            Value::String(text) => Some(text),
+            _ => None,
+        })
     }
 }
 

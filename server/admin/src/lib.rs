@@ -17,6 +17,7 @@ pub mod embedded;
 mod idempotency;
 mod invocation;
 mod login;
+mod own_export;
 pub mod password;
 mod refusal;
 mod reload;
@@ -25,6 +26,7 @@ mod result_schemas;
 mod rights;
 pub mod rule;
 mod secret;
+mod shorthand;
 pub mod socket;
 mod token_uses;
 mod upgrade;
@@ -72,9 +74,12 @@ pub struct Admin {
     /// The account whose user runs the current command, or `None` for an operator. Only
     /// [`Admin::run`] sets it. See [`rule::UserRule`] for what it requires of a handler.
     user: Option<BareJid>,
-    /// The account in `general.admins` that runs the current command from its client. Only
-    /// [`Admin::run`] sets it.
+    /// The account in `general.admins` that runs the current command from its client or on the
+    /// site. Only [`Admin::run`] sets it.
     administrator: Option<BareJid>,
+    /// Whether the current command comes from the site. Only [`Admin::run`] sets it. See
+    /// [`rule::SiteRule`] for what it requires of a handler.
+    is_on_site: bool,
     /// Whether the caller of the current command lacks the role `admin` for all domains. Only
     /// [`Admin::run`] sets it. See [`Admin::is_protected`].
     is_restricted: bool,
@@ -117,6 +122,7 @@ impl Admin {
             attempt: None,
             user: None,
             administrator: None,
+            is_on_site: false,
             is_restricted: false,
             caller_domains: None,
             caller_session: None,
@@ -134,6 +140,8 @@ impl Admin {
             .set(Arc::new(ad_hoc::OperatorCommands(Arc::downgrade(&admin))));
         let audit = Arc::new(audit::ModuleAudit(Arc::downgrade(&admin)));
         let _ = admin.node.router.modules().audit.set(audit);
+        let exporter = Box::new(own_export::OwnExport(Arc::downgrade(&admin)));
+        let _ = admin.node.c2s.self_service.exporter.set(exporter);
         admin
     }
 

@@ -3,8 +3,10 @@
 
 use std::sync::Arc;
 
+use meerkat_base::future::Fut;
 use meerkat_config::Secret;
 use meerkat_router::access::{Credentials, SaltDigest, Stage};
+use meerkat_services::access::sign_in::SignInError;
 use parking_lot::Mutex;
 use xmpp_core::BareJid;
 
@@ -15,6 +17,8 @@ use super::{Admin, Caller, Code, Refusal};
 pub enum HttpLogin {
     /// The password of an XMPP account. The request itself may replace it.
     Account(BareJid, Arc<Mutex<Credentials>>),
+    /// A browser session of an administrator, by the value of its cookie.
+    Browser(Secret),
     /// An API token, by its hash.
     Token(String),
     /// The name and the password of a user in `[[admin.users]]`.
@@ -26,7 +30,11 @@ pub enum HttpLogin {
 impl Admin {
     /// Fails with `Code::Forbidden` if the caller's credentials are no longer valid, or now have
     /// other rights.
-    pub(super) async fn check_login(&self, caller: &Caller) -> Result<(), Refusal> {
+    pub fn check_login<'a>(&'a self, caller: &'a Caller) -> Fut<'a, Result<(), Refusal>> {
+        Box::pin(self.verify_login(caller))
+    }
+
+    async fn verify_login(&self, caller: &Caller) -> Result<(), Refusal> {
         let router = &self.node.router;
         let is_valid = match &caller.login {
             None => true,
@@ -39,6 +47,13 @@ impl Admin {
                     .access
                     .denial(jid, &credentials, Stage::Established);
                 has_role && Box::pin(denial).await?.is_none()
+            }
+            Some(HttpLogin::Browser(cookie)) => {
+                match self.node.access.browser_session(cookie.reveal()).await {
+                    Ok(session) => self.node.config().may_use_admin_site(&session.jid),
+                    Err(SignInError::Account(error)) => return Err(error.into()),
+                    Err(_) => false,
+                }
             }
             Some(HttpLogin::Token(hash)) => {
                 let found = self.node.tokens.find(hash).await?;

@@ -3,9 +3,10 @@
 use meerkat_storage::invites::Invite;
 use xmpp_core::{BareJid, Jid};
 
+use super::commands::report;
 use super::commands::shared::args;
 use super::invocation::Invocation;
-use super::rule::{Effect, Rule, Target, UserRule};
+use super::rule::{Effect, Rule, SiteRule, Target, UserRule};
 use super::{Admin, Caller, Code, Interface, Refusal, RefusalReason, Subject};
 
 impl Admin {
@@ -27,6 +28,9 @@ impl Admin {
         }
         if !rule.accepts_role_of(caller) {
             return forbidden(format!("{name} requires the role {}", rule.role));
+        }
+        if caller.interface == Interface::Site {
+            Box::pin(self.authorize_on_site(rule, call)).await?;
         }
         if caller.is_unrestricted() {
             return Ok(());
@@ -56,6 +60,27 @@ impl Admin {
             )),
             _ => Ok(()),
         }
+    }
+
+    async fn authorize_on_site(&self, rule: &Rule, call: &Invocation) -> Result<(), Refusal> {
+        let name = &call.name;
+        if !rule.is_on_site() {
+            return forbidden(format!("{name} is not available on the site"));
+        }
+        if rule.site_rule != Some(SiteRule::ReportedMessage) {
+            return Ok(());
+        }
+        let text = |key| call.texts(key).next();
+        // `with` and `sender` could select another message that has the same `id` attribute.
+        if let (Some(archive), Some(id), None) =
+            (text("archive"), text("id"), text("with").or(text("sender")))
+            && report::cites(self, &args::owner(archive)?, id).await?
+        {
+            return Ok(());
+        }
+        forbidden(format!(
+            "on the site, {name} accepts only a message that a report cites"
+        ))
     }
 
     /// Fails with `Code::NotAllowed` if a user tries to act for another account.

@@ -5,7 +5,7 @@
 
 use meerkat_config::AdminRole;
 
-use super::Caller;
+use super::{Caller, Interface};
 
 /// The properties of one command.
 #[derive(Debug, Clone, Copy)]
@@ -26,8 +26,24 @@ pub struct Rule {
     pub is_for_domain_admin: bool,
     /// The condition for the users of the user API, or `None` if the command is only for operators.
     pub user_rule: Option<UserRule>,
+    /// The condition for administrators at `/admin/`, or `None` if the command is not offered there.
+    pub site_rule: Option<SiteRule>,
     /// The command's use of an idempotency key.
     pub key_use: KeyUse,
+    /// Whether a username can replace the JID of a [`Target::Account`].
+    pub accepts_usernames: bool,
+}
+
+/// The condition under which an administrator may run a command at `/admin/`.
+///
+/// The command must be an ad-hoc command, and its result must reveal nothing of an archive but
+/// reported messages. A handler that has to omit something checks `Admin::is_on_site`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum SiteRule {
+    /// The command accepts any arguments.
+    Always,
+    /// A report cites the message that the arguments `archive` and `id` name.
+    ReportedMessage,
 }
 
 /// The condition under which a user may run a command.
@@ -127,8 +143,8 @@ impl Rule {
         Rule { is_ad_hoc, ..self }
     }
 
-    /// Marks a list that is slow or never ends. It cannot be an ad-hoc command, and is also audited when it
-    /// starts.
+    /// Marks a list that is slow or never ends. By default, it is no ad-hoc command. It is also
+    /// audited when it starts.
     pub const fn stream(self) -> Rule {
         Rule {
             is_stream: true,
@@ -156,10 +172,28 @@ impl Rule {
         self
     }
 
+    /// Offers an ad-hoc command at `/admin/` too.
+    pub const fn on_site(self) -> Rule {
+        self.on_site_if(SiteRule::Always)
+    }
+
+    /// Like [`Rule::on_site`], under a condition.
+    pub const fn on_site_if(mut self, condition: SiteRule) -> Rule {
+        self.site_rule = Some(condition);
+        self
+    }
+
     /// Marks a change that must work without the store, or that only sets a private value and
     /// returns it. A stored result would outlive that value's account.
     pub const fn ignores_key(mut self) -> Rule {
         self.key_use = KeyUse::Ignored;
+        self
+    }
+
+    /// Marks a command whose [`Target::Account`] can also be a domain or a remote JID, so that a
+    /// word without `@` is not taken for a username.
+    pub const fn needs_whole_jids(mut self) -> Rule {
+        self.accepts_usernames = false;
         self
     }
 
@@ -190,6 +224,8 @@ impl Rule {
             is_stream: false,
             is_for_domain_admin: false,
             user_rule: None,
+            accepts_usernames: true,
+            site_rule: None,
             key_use: match effect {
                 Effect::Read | Effect::ReadPrivate => KeyUse::Ignored,
                 Effect::Change => KeyUse::Repeatable,
@@ -205,7 +241,14 @@ impl Rule {
 
     /// Returns whether the caller can run the command with some arguments.
     pub fn is_available_to(&self, caller: &Caller) -> bool {
-        self.accepts_role_of(caller) && (caller.domains.is_none() || self.has_scope())
+        self.accepts_role_of(caller)
+            && (caller.domains.is_none() || self.has_scope())
+            && (caller.interface != Interface::Site || self.is_on_site())
+    }
+
+    /// Returns whether the command is offered at `/admin/`.
+    pub fn is_on_site(&self) -> bool {
+        self.site_rule.is_some() && self.is_ad_hoc
     }
 
     /// Returns whether a caller that is limited to domains can run the command.

@@ -9,3 +9,8 @@ pub fn random_bytes(bytes: &mut [u8]) {
 pub fn random_id() -> String {
     hex::encode(rand::random::<[u8; 16]>())
 }
+
+/// Returns whether a text has the form of a [`random_id`].
+pub fn is_random_id(text: &str) -> bool {
+    hex::decode_to_slice(text, &mut [0; 16]).is_ok()
+}

@@ -27,12 +27,36 @@ settings! {
     }
 }
 
+/// A client listener and an HTTP listener that share a port, by their indexes.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct SharedListeners {
+    /// The index in `listen.c2s`.
+    pub c2s: usize,
+    /// The index in `listen.http`.
+    pub http: usize,
+}
+
+impl Listen {
+    /// Returns the listeners that share a port: both use direct TLS, on the same address.
+    pub fn shared_ports(&self) -> impl Iterator<Item = SharedListeners> {
+        let clients = self.c2s.iter().enumerate();
+        let direct = clients.filter(|(_, at)| at.tls == TlsMode::Direct && at.port != 0);
+        direct.filter_map(|(c2s, at)| {
+            let http = self.http.iter().position(|other| {
+                other.tls == HttpTls::Direct && (other.ip, other.port) == (at.ip, at.port)
+            })?;
+            Some(SharedListeners { c2s, http })
+        })
+    }
+}
+
 settings! {
     /// A listener for client connections.
     pub struct C2sListener {
         /// The IP address to listen on. "::" means all IPv6 and IPv4 addresses.
         restart ip: IpAddr = ALL_ADDRESSES;
-        /// The TCP port. 0 selects a free port.
+        /// The TCP port. 0 selects a free port. With direct TLS, it can be the port of an HTTPS
+        /// listener that has the same `ip`, such as 443.
         restart port: u16 = 5222;
         /// The TLS mode: "starttls" (TLS is required), "starttls-optional", "direct" (direct TLS,
         /// XEP-0368) or "none".

@@ -45,11 +45,35 @@ impl Config {
         self.account_backend(account) == AuthBackend::Oidc
     }
 
-    /// Whether the account page is served. An endpoint that was configured at its path keeps that.
+    /// Whether the account page is served.
     pub fn has_account_page(&self) -> bool {
+        self.modules.devices.account_page && self.is_page_path_free("account")
+    }
+
+    /// Whether `admin.site` can take effect: it needs its path, and the account page's sign-in.
+    pub fn supports_admin_site(&self) -> bool {
+        self.has_account_page() && self.is_page_path_free("admin")
+    }
+
+    /// Whether the account may use `/admin/`. That must not give it more than XMPP does, so the
+    /// credentials of its sign-in must also suffice for an XMPP session.
+    pub fn may_use_admin_site(&self, account: &BareJid) -> bool {
+        let mut listeners = self.listen.c2s.iter();
+        let needs_certificate = !self.modules.websocket.enabled
+            && !self.modules.bosh.enabled
+            && listeners.all(|it| it.client_certificates == crate::ClientCertificates::Required);
+        self.admin.site
+            && self.supports_admin_site()
+            && self.general.admins.contains(account)
+            && !self.c2s.denied_accounts.contains(account)
+            && !needs_certificate
+    }
+
+    /// An endpoint that was configured at a page's path keeps that.
+    fn is_page_path_free(&self, page: &str) -> bool {
         let on = &self.modules;
         let mut paths = on.websocket.extra_paths.iter().chain(&on.bosh.extra_paths);
-        on.devices.account_page && paths.all(|it| it.as_str().split('/').nth(1) != Some("account"))
+        paths.all(|it| it.as_str().split('/').nth(1) != Some(page))
     }
 
     /// Whether this backend is the default or is configured for any domain.

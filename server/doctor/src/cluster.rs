@@ -145,6 +145,26 @@ pub(super) async fn diagnose(
     findings
 }
 
+/// Checks only what changes in operation: this node's membership, and the nodes that are down. Each
+/// of those is a check of its own.
+pub(super) async fn availability(node: &Node) -> Vec<Finding> {
+    if node.membership.is_standalone() {
+        return Vec::new();
+    }
+    let report = node.cluster_report().await;
+    let mut findings = check_membership(&report);
+    // An isolated node sees healthy members as down.
+    if report.reason.is_none() && report.quorum {
+        let members = node.membership.list(0).await;
+        let down = members.iter().filter(|it| !it.own && it.state == "down");
+        findings.extend(down.map(|member| Finding {
+            check: format!("{CHECK} {}", member.node),
+            ..down_member(member)
+        }));
+    }
+    findings
+}
+
 fn check_link(link: &LinkReport) -> Finding {
     let advice = match link.round_trip_ms {
         None => "check the network between the two nodes, and the load of both",

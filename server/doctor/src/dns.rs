@@ -9,6 +9,8 @@ use meerkat_net::dns::{Dns, DnsError};
 
 /// The client port that is used without an SRV record (RFC 6120 section 3.2.2).
 const DEFAULT_PORT: u16 = 5222;
+/// Clients use this port only if an SRV record names it.
+const HTTPS_PORT: u16 = 443;
 
 /// The result of an SRV lookup.
 enum SrvLookup {
@@ -91,6 +93,7 @@ impl Names<'_> {
         let starttls =
             self.ports(|mode| matches!(mode, TlsMode::Starttls | TlsMode::StarttlsOptional));
         let direct = self.ports(|mode| mode == TlsMode::Direct);
+        let https = direct.iter().find(|port| **port == HTTPS_PORT);
         let own = self.addresses(host).await?;
         let mut findings = Vec::new();
         match self.service("_xmpp-client", host).await? {
@@ -115,12 +118,21 @@ impl Names<'_> {
             SrvLookup::Targets(targets) => findings.extend(self.targets(check, "clients", &targets, &starttls).await?),
         }
         match self.service("_xmpps-client", host).await? {
-            SrvLookup::Targets(targets) => findings.extend(
-                self.targets(check, "clients using direct TLS", &targets, &direct)
-                    .await?,
-            ),
+            SrvLookup::Targets(targets) => {
+                findings.extend(
+                    self.targets(check, "clients using direct TLS", &targets, &direct)
+                        .await?,
+                );
+                if https.is_some() && targets.iter().all(|(_, port)| *port != HTTPS_PORT) {
+                    findings.push(Finding::warning(
+                        check,
+                        format!("no SRV record points to port {HTTPS_PORT}, so clients cannot connect from networks that allow only HTTPS"),
+                        format!("add to the zone: _xmpps-client._tcp.{host}. 3600 IN SRV 0 5 {HTTPS_PORT} THIS-MACHINE."),
+                    ));
+                }
+            }
             SrvLookup::NoRecords | SrvLookup::NotOffered => {
-                if let Some(port) = direct.first() {
+                if let Some(port) = https.or(direct.first()) {
                     findings.push(Finding::warning(
                         check,
                         format!("no SRV record points to port {port}, which uses direct TLS (XEP-0368)"),

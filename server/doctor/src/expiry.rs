@@ -4,6 +4,7 @@
 use meerkat_base::expiry::{Expiry, ExpiryKind, ExpiryState};
 use meerkat_base::finding::Finding;
 use meerkat_net::tls::Source;
+use meerkat_node::Node;
 use meerkat_node::renewals::expiries_of_files;
 
 use super::Subject;
@@ -12,14 +13,17 @@ const CHECK: &str = "expiry";
 
 /// `now` is in Unix seconds.
 pub(super) async fn diagnose(subject: &Subject<'_>, now: i64) -> Vec<Finding> {
-    let expiries = match subject.node {
-        Some(node) => [
-            node.expiries().await,
-            node.served_expiries(&[Source::Database]),
-        ]
-        .concat(),
-        None => expiries_of_files(subject.config, subject.data_dir),
-    };
+    if let Some(node) = subject.node {
+        return of_server(node, now).await;
+    }
+    let expiries = expiries_of_files(subject.config, subject.data_dir);
+    expiries.iter().filter_map(|it| finding(it, now)).collect()
+}
+
+/// Checks the versions that a running server uses.
+pub(super) async fn of_server(node: &Node, now: i64) -> Vec<Finding> {
+    let mut expiries = node.expiries().await;
+    expiries.extend(node.served_expiries(&[Source::Database]));
     expiries.iter().filter_map(|it| finding(it, now)).collect()
 }
 

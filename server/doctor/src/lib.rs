@@ -11,6 +11,7 @@ mod acme;
 mod admin_api;
 mod administrator;
 mod authentication;
+mod backup;
 mod cluster;
 mod copies;
 mod credentials;
@@ -22,9 +23,11 @@ mod file_modes;
 mod filter;
 mod groups;
 mod invitation_logo;
+mod jobs;
 mod listeners;
 #[doc(hidden)]
 pub mod machine;
+mod periodic;
 mod probe_client;
 mod push;
 #[doc(hidden)]
@@ -50,6 +53,7 @@ use meerkat_installation::paths::ConfigArgs;
 use meerkat_net::tls;
 use meerkat_node::{Listening, Node};
 
+pub use periodic::start_alerts;
 pub use waiting::{WaitingServer, check_waiting_server};
 
 /// Overall timeout for checking one service, in addition to the service's own timeouts.
@@ -117,6 +121,7 @@ pub fn check_running_server<'a>(
         findings.extend(copies::diagnose(node).await);
         findings.extend(event_stream::diagnose(node));
         findings.extend(push::diagnose(node));
+        findings.extend(jobs::diagnose());
         findings.extend(turn::diagnose(node).await);
         findings.extend(invitation_logo::diagnose(config));
         let (local, groups, lists, uploads) = tokio::join!(
@@ -223,6 +228,7 @@ async fn diagnose(subject: &Subject<'_>) -> Vec<Finding> {
         webhooks,
         filter,
         combinations,
+        last_backup,
     ) = tokio::join!(
         dns::diagnose(config),
         listeners::diagnose(subject),
@@ -234,7 +240,8 @@ async fn diagnose(subject: &Subject<'_>) -> Vec<Finding> {
         Box::pin(administrator::diagnose(config, *node)),
         Box::pin(webhooks::diagnose(config, *node)),
         Box::pin(filter::diagnose(&config.modules.filter, *node)),
-        Box::pin(unsafe_combinations::diagnose(subject))
+        Box::pin(unsafe_combinations::diagnose(subject)),
+        backup::last_in_cluster(*node)
     );
     let now = SystemTime::now()
         .duration_since(UNIX_EPOCH)
@@ -276,6 +283,7 @@ async fn diagnose(subject: &Subject<'_>) -> Vec<Finding> {
         findings.retain(|finding| finding.check != deleted.check);
         findings.push(deleted);
     }
+    findings.extend(backup::diagnose(config, data_dir, *node, last_backup));
     findings.extend(webhooks);
     findings.extend(filter);
     findings.extend(backends);

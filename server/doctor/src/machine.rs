@@ -5,11 +5,11 @@ use std::io::ErrorKind;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
-use meerkat_base::finding::Finding;
+use meerkat_base::finding::{Finding, Level};
 use meerkat_base::memory_pressure::OverloadStage;
 use meerkat_base::path_status::may_exist;
 use meerkat_config::permissions::{self, Denied};
-use meerkat_config::{Config, IgnoredPostgresUrl, UploadStore};
+use meerkat_config::{ColdStore, Config, IgnoredPostgresUrl, UploadStore};
 use meerkat_net::open_files::{Budget, Limits};
 use meerkat_node::{Node, UnknownLimit};
 
@@ -27,13 +27,24 @@ pub fn diagnose(config: &Config, data_dir: &Path, is_server: bool) -> Vec<Findin
         ignored
             .map(|ignored| Finding::warning("store", ignored.cause(), IgnoredPostgresUrl::ADVICE)),
     );
-    findings.extend(disk(data_dir, permissions::audit(config, data_dir)));
-    findings.extend(other_disks(config, data_dir));
+    findings.extend(disks(
+        config,
+        data_dir,
+        permissions::audit(config, data_dir),
+    ));
     findings.push(memory().unwrap_or_else(|| {
         let seen = "the free memory is unknown, because /proc/meminfo cannot be read";
         Finding::warning("memory", seen, "check it with the system's own tools")
     }));
     findings.push(open_files(config, is_server));
+    findings
+}
+
+/// Checks every disk that the server writes to.
+pub fn disks(config: &Config, data_dir: &Path, denied: Option<Denied>) -> Vec<Finding> {
+    let mut findings = disk(data_dir, denied);
+    findings.extend(other_disks(config, data_dir));
+    findings.extend(backup_disk(config, data_dir));
     findings
 }
 
@@ -62,17 +73,18 @@ pub fn disk(data_dir: &Path, denied: Option<Denied>) -> Vec<Finding> {
     findings
 }
 
-/// Checks the directories of the database and of uploads, unless they are on the data directory's
-/// disk.
+/// Checks the directories of the database, of uploads and of the cold archive, unless they are on the
+/// data directory's disk.
 fn other_disks(config: &Config, data_dir: &Path) -> Vec<Finding> {
     let database = database_file(config, data_dir);
     let upload = &config.modules.upload;
     let uploads = config.storage.disk.path.as_deref();
     let uploads = uploads.filter(|_| upload.enabled && upload.store == UploadStore::Disk);
-    let device = |folder: &Path| {
-        let about = nearest_existing(folder).metadata().ok()?;
-        about.is_dir().then(|| about.dev())
-    };
+    let cold = &config.modules.mam.cold;
+    let cold = cold
+        .path
+        .as_deref()
+        .filter(|_| cold.store == Some(ColdStore::Disk));
     let Some(own) = device(data_dir) else {
         return Vec::new();
     };
@@ -80,9 +92,31 @@ fn other_disks(config: &Config, data_dir: &Path) -> Vec<Finding> {
         .as_deref()
         .and_then(Path::parent)
         .into_iter()
-        .chain(uploads);
+        .chain(uploads)
+        .chain(cold);
     let others = folders.filter(|folder| device(folder) != Some(own));
     others.flat_map(|folder| disk(folder, None)).collect()
+}
+
+/// Checks the disk of the daily backups, unless it is the data directory's. The server works without
+/// it, and the check `backup` reports a directory that is not writable.
+fn backup_disk(config: &Config, data_dir: &Path) -> Option<Finding> {
+    let directory = config.storage.backup.path.as_deref()?;
+    if device(directory)? == device(data_dir)? {
+        return None;
+    }
+    let finding = free_space(directory, nearest_existing(directory));
+    let advice =
+        "free some space, lower storage.backup.keep, or move storage.backup.path to a larger disk";
+    Some(match finding.level {
+        Level::Ok => finding,
+        Level::Warning | Level::Failed => Finding::warning("disk", finding.seen, advice),
+    })
+}
+
+fn device(folder: &Path) -> Option<u64> {
+    let about = nearest_existing(folder).metadata().ok()?;
+    about.is_dir().then(|| about.dev())
 }
 
 /// Checks that the database of a running server still has its file.

@@ -1,6 +1,7 @@
 //! Checks the total size of all uploads against its limit.
 
 use meerkat_base::finding::Finding;
+use meerkat_base::size;
 use meerkat_node::Node;
 
 const CHECK: &str = "upload total";
@@ -15,7 +16,7 @@ pub(super) async fn diagnose(node: &Node) -> Vec<Finding> {
         return Vec::new();
     };
     let percent = usage.bytes.saturating_mul(100) / limit;
-    let seen = format!("stored uploads use {percent}% of {limit} bytes");
+    let seen = format!("stored uploads use {percent}% of {}", size::format(limit));
     let advice = "raise modules.upload.total_bytes, lower modules.upload.expire_after_days, or run `meerkatctl upload remove`";
     vec![match percent {
         0..WARNING_PERCENT => Finding::ok(CHECK, seen),

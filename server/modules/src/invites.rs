@@ -42,11 +42,13 @@ impl Commands for InvitesModule {
                 node: INVITE,
                 name: "Invite a contact",
                 is_allowed: is_own,
+                is_common: false,
             },
             CommandInfo {
                 node: CREATE_ACCOUNT,
                 name: "Invite to create an account",
                 is_allowed: is_own && self.may_invite_new_accounts(iq),
+                is_common: false,
             },
         ]
     }

@@ -16,10 +16,7 @@ use xmpp_core::{Element, StanzaError, ns};
 
 use crate::pubsub::{Pubsub, Request};
 
-/// The collection that stores an account's vCard.
-pub const COLLECTION: &str = "vcard";
-/// The key of the only item in the collection.
-pub const KEY: &str = "vCard";
+pub use meerkat_services::display_name::{VCARD_COLLECTION as COLLECTION, VCARD_KEY as KEY};
 
 pub struct Vcard {
     pub live: Arc<ArcSwap<Config>>,

@@ -79,6 +79,11 @@ impl Node {
         Task::job("admin listener").spawn(accepting);
     }
 
+    /// Gives the public HTTP listeners access to the admin commands, while `backend` is kept.
+    pub fn set_admin_backend(&self, backend: &Arc<dyn meerkat_transport::http::AdminBackend>) {
+        self.http.set_admin_backend(backend);
+    }
+
     /// Returns the limits on the connections and failed logins of the admin listeners.
     pub fn admin_admission(&self) -> &Admission {
         self.http.admin_admission()

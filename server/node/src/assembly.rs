@@ -26,6 +26,7 @@ use meerkat_services::bytestreams::Proxy;
 use meerkat_services::events::Events;
 use meerkat_services::groups::Groups;
 use meerkat_services::invites::Invites;
+use meerkat_services::self_service::SelfService;
 use meerkat_services::spam::SpamLists;
 use meerkat_services::turn::Turn;
 use meerkat_services::uploads::Uploads;
@@ -405,6 +406,13 @@ impl<'a> Assembly<'a> {
                 access: modules.access.clone(),
                 devices: modules.devices.clone(),
                 invites: modules.invites.clone(),
+                self_service: SelfService::new(
+                    router,
+                    modules.access.clone(),
+                    modules.directory.clone(),
+                    modules.groups.clone(),
+                    live.clone(),
+                ),
             },
             config.clone(),
             storage.fake_salt_key,

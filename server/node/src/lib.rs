@@ -3,8 +3,10 @@
 #![warn(missing_docs)]
 
 mod admin_ports;
+pub mod alerts;
 pub mod allocator;
 mod assembly;
+pub mod backups;
 pub mod broadcasts;
 pub mod clocks;
 mod cluster_report;

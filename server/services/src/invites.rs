@@ -77,6 +77,7 @@ impl Invites {
         let config = self.config.load_full();
         self.check(&mut invite, &config, &router).await?;
         invite.expires = router.now() + Millis::from(config.modules.invites.days) * DAY;
+        (invite.created, invite.total_uses) = (Some(router.now()), Some(invite.uses));
         self.insert(invite, &router).await
     }
 
@@ -123,6 +124,8 @@ impl Invites {
             resets: Some(reset),
             expires: router.now() + Millis::from(config.modules.invites.reset_hours) * 3_600_000,
             uses: 1,
+            total_uses: Some(1),
+            created: Some(router.now()),
             ..Invite::default()
         };
         let removed = self.remove(|_, other| other.resets_password_of(jid)).await;
@@ -244,6 +247,9 @@ impl Invites {
         let jid = BareJid::new(Some(name), domain).map_err(|_| {
             StanzaError::jid_malformed().with_text(format!("{name} is not a valid username"))
         })?;
+        if !is_from_operator(invite, config) {
+            names::check_patterns(config, &jid)?;
+        }
         let reservations = self.list(|other| other.reserves(&jid)).await;
         if !reservations.map_err(failed)?.is_empty()
             || self.store.account(&jid).await.map_err(failed)?.is_some()

@@ -5,7 +5,7 @@ use std::fmt::Write;
 use std::io::IsTerminal;
 use std::path::{Path, PathBuf};
 
-use meerkat_config::{AdminListener, Config};
+use meerkat_config::{AdminListener, AuthBackend, Config};
 use meerkat_installation::paths::SOCKET_NAME;
 use meerkat_net::tls::Source;
 use meerkat_node::listener_text::{describe_address, describe_tls, local_address, url};
@@ -20,10 +20,9 @@ pub fn welcome(node: &Node, listening: &Listening, socket: &Path) -> String {
         .iter()
         .map(|host| host.as_str())
         .collect();
-    let domain = hosts
-        .iter()
-        .copied()
-        .find(|host| *host != "localhost")
+    // A domain with accounts comes before one for guests, and a real one before `localhost`.
+    let domain = (hosts.iter().copied())
+        .min_by_key(|host| (config.allows_anonymous(host), *host == "localhost"))
         .unwrap_or("localhost");
     let mut text = format!(
         "Meerkat {} serves {}\n",
@@ -31,9 +30,11 @@ pub fn welcome(node: &Node, listening: &Listening, socket: &Path) -> String {
         hosts.join(", ")
     );
     for (address, mode) in &listening.c2s {
+        let is_shared = listening.http.iter().any(|(other, _)| other == address);
+        let shared = if is_shared { ", shared with HTTPS" } else { "" };
         let _ = writeln!(
             text,
-            "  clients   {} ({})",
+            "  clients   {} ({}{shared})",
             describe_address(address),
             describe_tls(*mode)
         );
@@ -54,7 +55,7 @@ pub fn welcome(node: &Node, listening: &Listening, socket: &Path) -> String {
         let public = node
             .uploads
             .http_url(domain)
-            .filter(|_| !is_local || config.general.http_url.is_some());
+            .filter(|_| domain != "localhost" || config.general.http_url.is_some());
         let (urls, places): (Vec<String>, String) = match public {
             Some(base) => {
                 let places: Vec<String> = http
@@ -148,22 +149,8 @@ pub fn welcome(node: &Node, listening: &Listening, socket: &Path) -> String {
         std::env::current_dir().ok(),
     );
     let command = tool.command(socket, &meerkat_config::environment());
-    if config.auth_backend(domain) == meerkat_config::AuthBackend::Oidc {
-        let base = node.uploads.http_url(domain).unwrap_or_default();
-        let _ = writeln!(
-            text,
-            "Users sign in, and create app passwords, at {base}/account/"
-        );
-    } else {
-        let _ = writeln!(
-            text,
-            "Create an account (you will be prompted for a password), then log in with any XMPP client:"
-        );
-        let _ = writeln!(
-            text,
-            "  {command} account registerUser --domain {domain} --username juliet"
-        );
-    }
+    let site = node.uploads.http_url(domain);
+    let _ = writeln!(text, "{}", account_advice(&config, domain, &command, site));
     if std::io::stdout().is_terminal() {
         let _ = writeln!(text, "Ctrl-C stops the server.");
     }
@@ -174,6 +161,26 @@ pub fn welcome(node: &Node, listening: &Listening, socket: &Path) -> String {
         );
     }
     text
+}
+
+/// Returns how the users of a domain get an account. Only the internal backend can create one.
+fn account_advice(config: &Config, domain: &str, command: &str, site: Option<String>) -> String {
+    match (config.auth_backend(domain), site) {
+        (AuthBackend::Internal, _) => format!(
+            "Create an account (you will be prompted for a password), then log in with any XMPP client:\n  \
+             {command} account registerUser --domain {domain} --username juliet"
+        ),
+        (AuthBackend::Oidc, Some(site)) => {
+            format!("Users sign in, and create app passwords, at {site}/account/")
+        }
+        (AuthBackend::Anonymous, _) => {
+            format!("Clients log in to {domain} anonymously, without an account.")
+        }
+        (backend, _) => format!(
+            "Users of {domain} log in with their accounts in the authentication backend \"{}\".",
+            backend.as_str()
+        ),
+    }
 }
 
 fn compiled_services(listener: &AdminListener) -> Vec<&str> {

@@ -247,6 +247,14 @@ async fn serve(
     node.enforce_memory_budget();
     let admin_ports = node.bind_admin_ports()?;
     let mut listening = node.listen()?;
+    let (config_option, data_option) = (arguments.config.as_deref(), arguments.data.as_deref());
+    let environment = meerkat_config::environment();
+    node.start_backups(meerkat_config::config_file(
+        config_option,
+        data_option,
+        &environment,
+    ));
+    meerkat_doctor::start_alerts(&node);
     listening.admin = admin_ports.iter().map(|port| port.describe()).collect();
     // Keep running even if standard output is closed.
     let _ = write!(
@@ -261,6 +269,7 @@ async fn serve(
         arguments.config.clone(),
         arguments.data.clone(),
     );
+    let _site_backend = meerkat_admin_http::connect_site(admin.clone());
     for port in admin_ports {
         node.serve_admin_port(port, |listener| {
             meerkat_admin_http::routes(admin.clone(), listener)

@@ -39,6 +39,15 @@ pub struct Invite {
     pub expires: Millis,
     /// The number of remaining uses.
     pub uses: u32,
+    /// The initial number of uses. Earlier releases omit it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub total_uses: Option<u32>,
+    /// The time of creation. Earlier releases omit it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub created: Option<Millis>,
+    /// An operator's note, which the invitee does not see.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub note: Option<String>,
 }
 
 /// The state of an account when its password reset link was created. A change voids the link.

@@ -7,6 +7,7 @@
 
 pub mod archive;
 mod backends;
+pub mod backups;
 pub mod blobs;
 pub mod cluster;
 pub mod events;

@@ -6,12 +6,14 @@ mod stream;
 use std::sync::Arc;
 
 use axum::Router;
+use axum::body::Body;
 use axum::extract::{Request, State};
 use axum::http::header::{ALLOW, CONTENT_TYPE, WWW_AUTHENTICATE};
+use axum::http::request::Parts;
 use axum::http::{HeaderValue, Method, StatusCode};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{any, get};
-use meerkat_admin::{Code, Interface, Refusal, Subject, catalog};
+use meerkat_admin::{Caller, Code, Interface, Refusal, Subject, catalog};
 use serde_json::json;
 use tokio::sync::oneshot;
 
@@ -45,6 +47,18 @@ async fn run(State(site): State<Arc<AdminSite>>, request: Request) -> Result<Res
     let (request, body) = request.into_parts();
     let caller = site.authenticate(&request, Interface::Http).await?;
     let name = request.uri.path().strip_prefix(PREFIX).unwrap_or_default();
+    let name = name.to_owned();
+    run_as(site, caller, &name, request, body).await
+}
+
+/// Runs the command `name` for a caller who has been authenticated.
+pub(super) async fn run_as(
+    site: Arc<AdminSite>,
+    caller: Caller,
+    name: &str,
+    request: Parts,
+    body: Body,
+) -> Result<Response, ApiError> {
     let unknown = || {
         let why = format!("there is no command {name}; /v1/openapi.json lists all commands");
         Refusal::new(Code::NotFound, why)
@@ -78,28 +92,32 @@ async fn run(State(site): State<Arc<AdminSite>>, request: Request) -> Result<Res
     }
 }
 
-/// Returns the caller's identity and the commands that it may run, from which a client can build
-/// its menu.
 async fn describe_caller(
     State(site): State<Arc<AdminSite>>,
     request: Request,
 ) -> Result<Response, ApiError> {
     let (request, _) = request.into_parts();
     let caller = site.authenticate(&request, Interface::Http).await?;
+    Ok(describe(&caller))
+}
+
+/// Returns the caller's identity and the commands that it may run, from which a client can build
+/// its menu.
+pub(super) fn describe(caller: &Caller) -> Response {
     let rules = catalog::entries().map(|entry| entry.rule);
-    let allowed = rules.filter(|rule| rule.is_available_to(&caller));
+    let allowed = rules.filter(|rule| rule.is_available_to(caller));
     let description = json!({
         "name": caller.name,
         "role": caller.role.as_str(),
         "domains": caller.domains,
         "commands": allowed.map(|rule| rule.command).collect::<Vec<_>>(),
     });
-    Ok(json_response(StatusCode::OK, &description))
+    json_response(StatusCode::OK, &description)
 }
 
 /// A request that failed. Its response is `{"code": ..., "message": ...}`, and may have a `reason`.
 #[derive(Debug, thiserror::Error)]
-enum ApiError {
+pub(super) enum ApiError {
     #[error(transparent)]
     Auth(#[from] AuthFailure),
     #[error(transparent)]

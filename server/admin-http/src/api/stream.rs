@@ -8,7 +8,7 @@ use axum::body::Body;
 use axum::http::header::{ACCEPT, CONTENT_TYPE};
 use axum::http::request::Parts;
 use axum::response::{IntoResponse, Response};
-use meerkat_admin::{AdminCommand, Caller, Code, Output, Refusal};
+use meerkat_admin::{AdminCommand, Caller, Code, Interface, Output, Refusal};
 use meerkat_base::future::Fut;
 use serde_json::{Value, json};
 use tokio::sync::{mpsc, oneshot};
@@ -62,6 +62,12 @@ pub(super) async fn run(
 async fn until_revoked(site: &AdminSite, request: &Parts, caller: &Caller) -> Refusal {
     loop {
         tokio::time::sleep(RECHECK_INTERVAL).await;
+        if caller.interface == Interface::Site {
+            match site.admin.check_login(caller).await {
+                Err(refusal) if refusal.code == Code::Forbidden => return refusal,
+                _ => continue,
+            }
+        }
         match site.authenticate(request, caller.interface).await {
             Ok(now) if (now.role, &now.domains) == (caller.role, &caller.domains) => {}
             Err(AuthFailure::TooManyAttempts | AuthFailure::Unavailable(_)) => {}

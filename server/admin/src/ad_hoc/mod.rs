@@ -20,26 +20,66 @@ const FORM_TYPE: &str = "urn:meerkat:ctl";
 /// A list is truncated at this size, because it is returned in one stanza.
 const MAX_LIST_BYTES: usize = 128 * 1024;
 
+/// The nodes with which the list of commands begins, and their names there. The order spans the
+/// catalog and XEP-0133, so it is not a property of a command's rule.
+const COMMON: [(&str, &str); 10] = [
+    ("invite#create", "Invite a new user"),
+    ("invite#resetPassword", "Reset a password"),
+    ("http://jabber.org/protocol/admin#add-user", "Add user"),
+    ("account#banUser", "Ban user"),
+    ("account#unbanUser", "Lift a ban"),
+    (
+        "http://jabber.org/protocol/admin#delete-user",
+        "Delete user",
+    ),
+    (
+        "http://jabber.org/protocol/admin#get-registered-users-list",
+        "List registered users",
+    ),
+    ("report#list", "List spam reports"),
+    (
+        "http://jabber.org/protocol/admin#announce",
+        "Announce to online users",
+    ),
+    ("server#status", "Show the server's status"),
+];
+
 /// A command that is offered.
 struct OfferedCommand {
-    /// `CATEGORY#COMMAND`
+    /// `CATEGORY#COMMAND`, or a node of XEP-0133.
     node: String,
     name: String,
-    entry: &'static CatalogEntry,
+    /// `None` for a command of XEP-0133.
+    entry: Option<&'static CatalogEntry>,
+    /// The index in [`COMMON`].
+    position: Option<usize>,
 }
 
 static OFFERED: LazyLock<Vec<OfferedCommand>> = LazyLock::new(|| {
+    let standard = service_administration::offered()
+        .map(|(node, name)| OfferedCommand::new(node.to_owned(), name.to_owned(), None));
     let entries = catalog::entries().filter(|entry| entry.rule.is_ad_hoc);
     let offer = |entry: &'static CatalogEntry| {
         let category = entry.rule.command.split('/').next().unwrap_or_default();
-        OfferedCommand {
-            node: entry.rule.command.replace('/', "#"),
-            name: format!("{category}: {}", entry.summary()),
-            entry,
-        }
+        let name = format!("{category}: {}", entry.summary());
+        OfferedCommand::new(entry.rule.command.replace('/', "#"), name, Some(entry))
     };
-    entries.map(offer).collect()
+    let mut all: Vec<_> = standard.chain(entries.map(offer)).collect();
+    all.sort_by_key(|command| command.position.unwrap_or(usize::MAX));
+    all
 });
+
+impl OfferedCommand {
+    fn new(node: String, name: String, entry: Option<&'static CatalogEntry>) -> OfferedCommand {
+        let position = COMMON.iter().position(|(common, _)| *common == node);
+        OfferedCommand {
+            node,
+            name: position.map_or(name, |index| COMMON[index].1.to_owned()),
+            entry,
+            position,
+        }
+    }
+}
 
 /// The ad-hoc commands of administrators.
 pub struct OperatorCommands(pub Weak<Admin>);
@@ -50,14 +90,13 @@ impl Commands for OperatorCommands {
             .0
             .upgrade()
             .is_some_and(|admin| iq.is_from_admin(&admin.node.config()));
-        let own = OFFERED.iter().map(|own| (&*own.node, &*own.name));
-        let all = service_administration::offered().chain(own);
-        all.map(|(node, name)| CommandInfo {
-            node,
-            name,
+        let describe = |command: &'static OfferedCommand| CommandInfo {
+            node: &command.node,
+            name: &command.name,
             is_allowed,
-        })
-        .collect()
+            is_common: command.position.is_some(),
+        };
+        OFFERED.iter().map(describe).collect()
     }
 
     fn form(&self, node: &str) -> Option<Element> {
@@ -111,9 +150,7 @@ async fn run(
     caller: &Caller,
     admin: &Admin,
 ) -> Result<(Vec<Value>, Vec<Element>), StanzaError> {
-    let command = parsed.map_err(|refusal| {
-        stanza_error(refusal).with_extra(Element::new("bad-payload", ns::COMMANDS))
-    })?;
+    let command = parsed.map_err(bad_payload)?;
     let note = |type_, text: &str| {
         Element::new("note", ns::COMMANDS)
             .attr("type", type_)
@@ -137,8 +174,7 @@ async fn run(
 }
 
 fn find(node: &str) -> Option<&'static CatalogEntry> {
-    let offered = OFFERED.iter().find(|offered| offered.node == node)?;
-    Some(offered.entry)
+    OFFERED.iter().find(|offered| offered.node == node)?.entry
 }
 
 /// Returns the non-empty values of a submitted form.
@@ -178,6 +214,10 @@ fn field(argument: &Argument) -> Element {
     forms::field(type_, var(argument), argument.summary())
         .children(argument.is_required.then(forms::required))
         .children(options.iter().map(forms::option))
+}
+
+fn bad_payload(refusal: Refusal) -> StanzaError {
+    stanza_error(refusal).with_extra(Element::new("bad-payload", ns::COMMANDS))
 }
 
 fn stanza_error(refusal: Refusal) -> StanzaError {

@@ -5,7 +5,8 @@ use serde_json::{Value, json};
 use xmpp_core::forms::{self, Submitted};
 use xmpp_core::{Element, Jid, StanzaError};
 
-use crate::{Admin, Caller, catalog};
+use crate::commands::shared::args;
+use crate::{Admin, Caller, Refusal, catalog};
 
 const FORM_TYPE: &str = "http://jabber.org/protocol/admin";
 /// Maximum number of online users that are listed.
@@ -163,13 +164,15 @@ async fn change_accounts(
     } else {
         ACCOUNT.1
     };
+    // Every line is validated before the first account is changed.
+    let parse = |line: &str| {
+        let expanded = admin.expand_username(caller, line.trim(), None)?;
+        args::address(expanded.as_deref().unwrap_or(line.trim()))
+    };
+    let lines = form.require(var, |lines| Some(lines.to_owned()))?;
+    let jids: Result<Vec<Jid>, Refusal> = lines.lines().map(parse).collect();
     let mut notes = Vec::new();
-    for jid in form.require(var, |lines| {
-        lines
-            .lines()
-            .map(|jid| Jid::parse(jid.trim()).ok())
-            .collect::<Option<Vec<_>>>()
-    })? {
+    for jid in jids.map_err(super::bad_payload)? {
         let user = jid.to_string();
         let (command, arguments) = match name {
             "add-user" => {

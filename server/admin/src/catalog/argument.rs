@@ -5,6 +5,7 @@ use std::path::PathBuf;
 
 use clap::{Arg, ArgAction};
 
+use crate::commands::shared::args::ONLY_DOMAIN;
 use crate::password::Password;
 
 /// The arguments that `meerkatctl` evaluates itself, by ID. So it does with every path.
@@ -77,6 +78,16 @@ impl Argument {
     /// Returns whether the argument is a list of domains.
     pub(super) fn is_domain_list(&self) -> bool {
         self.is_list && self.name == "domain"
+    }
+
+    /// Returns whether the argument is a domain that a caller with one domain can omit.
+    pub fn defaults_to_only_domain(&self) -> bool {
+        matches!(self.definition.get_default_values(), [only] if only == ONLY_DOMAIN)
+    }
+
+    /// Returns whether the argument is a number of bytes, which can also be a string with a unit.
+    pub fn is_size(&self) -> bool {
+        has_value_name(&self.definition, "BYTES")
     }
 
     /// Returns the first sentence of the help text. Later sentences may apply only to the shell.

@@ -171,6 +171,7 @@ fn text(argument: &Argument, value: Value) -> Result<String, Refusal> {
         (ArgumentType::Integer, Value::Number(number)) if !number.is_f64() => {
             Ok(number.to_string())
         }
+        (ArgumentType::Integer, Value::String(text)) if argument.is_size() => Ok(text),
         (ArgumentType::Integer, _) => Err(wrong_type(argument, "a whole number")),
         (_, Value::String(text)) => Ok(text),
         _ if argument.is_list => Err(wrong_type(argument, "an array of strings")),

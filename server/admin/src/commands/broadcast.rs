@@ -73,8 +73,8 @@ pub struct StartBroadcast {
     /// A name for the list of broadcasts; recipients do not see it
     #[arg(long)]
     pub name: String,
-    /// A domain that this server hosts
-    #[arg(long)]
+    /// A domain that this server hosts [default: the only domain]
+    #[arg(long, default_value = args::ONLY_DOMAIN, hide_default_value = true)]
     pub domain: String,
     /// The message subject
     #[arg(long, value_name = "TEXT")]
@@ -107,8 +107,8 @@ pub enum RecipientGroup {
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct BroadcastId {
-    /// A domain that this server hosts
-    #[arg(long)]
+    /// A domain that this server hosts [default: the only domain]
+    #[arg(long, default_value = args::ONLY_DOMAIN, hide_default_value = true)]
     pub domain: String,
     /// The broadcast's ID
     #[arg(long)]
@@ -119,8 +119,8 @@ pub struct BroadcastId {
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct GetBroadcasts {
-    /// A domain that this server hosts
-    #[arg(long)]
+    /// A domain that this server hosts [default: the only domain]
+    #[arg(long, default_value = args::ONLY_DOMAIN, hide_default_value = true)]
     pub domain: String,
     /// The maximum number of broadcasts
     #[arg(long, default_value_t = 50, value_parser = clap::value_parser!(u32).range(1..))]
@@ -134,8 +134,8 @@ pub struct GetBroadcasts {
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct BroadcastIds {
-    /// A domain that this server hosts
-    #[arg(long)]
+    /// A domain that this server hosts [default: the only domain]
+    #[arg(long, default_value = args::ONLY_DOMAIN, hide_default_value = true)]
     pub domain: String,
     /// The IDs, as a JSON list of numbers
     #[arg(long, value_name = "JSON")]

@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
 
 use super::domain::DomainArg;
+use super::shared::args;
 use super::shared::text::display_fields;
 use crate::rule::Effect::Change;
 use crate::rule::Rule;
@@ -34,7 +35,8 @@ pub(super) const RULES: &[Rule] = &[
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Renew {
-    /// The domain
+    /// The domain [default: the only domain]
+    #[arg(default_value = args::ONLY_DOMAIN, hide_default_value = true)]
     pub domain: String,
     /// Order only if the certificate is missing, is due for renewal, or would gain a name
     #[arg(long)]

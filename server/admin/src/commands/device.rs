@@ -34,8 +34,8 @@ pub enum DeviceCommand {
 }
 
 pub(super) const RULES: &[Rule] = &[
-    Rule::manage("device/list", Read, &[Account("user")]),
-    Rule::manage("device/revoke", Change, &[Account("user")]),
+    Rule::manage("device/list", Read, &[Account("user")]).on_site(),
+    Rule::manage("device/revoke", Change, &[Account("user")]).on_site(),
 ];
 
 /// An entry of `device list`. For a push registration of no known device, `name` is the resource

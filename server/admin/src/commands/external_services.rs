@@ -39,8 +39,8 @@ pub(super) const RULES: &[Rule] = &[Rule::manage(
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct GetServices {
-    /// A domain that this server hosts
-    #[arg(long)]
+    /// A domain that this server hosts [default: the only domain]
+    #[arg(long, default_value = args::ONLY_DOMAIN, hide_default_value = true)]
     pub domain: String,
     /// List only the services of this type, such as stun or turn
     #[arg(long = "type", value_name = "TYPE")]

@@ -34,14 +34,14 @@ pub(super) const RULES: &[Rule] = &[
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct GetUrl {
-    /// A domain that this server hosts
-    #[arg(long)]
+    /// A domain that this server hosts [default: the only domain]
+    #[arg(long, default_value = args::ONLY_DOMAIN, hide_default_value = true)]
     pub domain: String,
     /// The file's name in the URLs
     #[arg(long, value_name = "NAME")]
     pub filename: String,
-    /// The exact size of the file in bytes
-    #[arg(long, value_name = "BYTES", value_parser = clap::value_parser!(u64).range(1..))]
+    /// The exact size of the file in bytes, or with a unit, such as 2MiB
+    #[arg(long, value_name = "BYTES", value_parser = args::size)]
     pub size: u64,
     /// The media type, which the upload must then have too
     #[arg(long = "contentType", value_name = "TYPE")]

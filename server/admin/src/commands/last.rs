@@ -83,8 +83,8 @@ pub struct SetLast {
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct CountActiveUsers {
-    /// A domain that this server hosts
-    #[arg(long)]
+    /// A domain that this server hosts [default: the only domain]
+    #[arg(long, default_value = args::ONLY_DOMAIN, hide_default_value = true)]
     pub domain: String,
     /// The time, such as 2026-01-31 or 2026-01-31T12:00:00Z; now if omitted
     #[arg(long, value_name = "TIME")]

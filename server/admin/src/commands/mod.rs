@@ -21,7 +21,7 @@ mod muc_light;
 mod offline;
 mod private;
 mod pubsub;
-mod report;
+pub(crate) mod report;
 mod roster;
 mod s2s;
 pub mod server;

@@ -36,22 +36,25 @@ pub enum PubsubCommand {
 }
 
 pub(super) const RULES: &[Rule] = &[
-    Rule::manage("pubsub/nodes", Read, &[Account("service")]),
+    Rule::manage("pubsub/nodes", Read, &[Account("service")]).needs_whole_jids(),
     Rule::manage(
         "pubsub/items",
         ReadPrivate,
         &[Account("service"), Recorded("node")],
-    ),
+    )
+    .needs_whole_jids(),
     Rule::manage(
         "pubsub/delete",
         Change,
         &[Account("service"), Recorded("node")],
-    ),
+    )
+    .needs_whole_jids(),
     Rule::manage(
         "pubsub/purge",
         Change,
         &[Account("service"), Recorded("node")],
-    ),
+    )
+    .needs_whole_jids(),
 ];
 
 /// Arguments of `nodes`.

@@ -6,6 +6,7 @@ use std::fmt;
 use meerkat_router::account_cache::reports;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
+use xmpp_core::BareJid;
 use xmpp_core::date::format_utc;
 
 use super::shared::args;
@@ -47,8 +48,8 @@ pub enum ReportCommand {
 }
 
 pub(super) const RULES: &[Rule] = &[
-    Rule::manage("report/list", Read, &[Recorded("jid"), Scope("domain")]),
-    Rule::manage("report/delete", Change, &[Recorded("jid"), Scope("domain")]),
+    Rule::manage("report/list", Read, &[Recorded("jid"), Scope("domain")]).on_site(),
+    Rule::manage("report/delete", Change, &[Recorded("jid"), Scope("domain")]).on_site(),
 ];
 
 /// An entry of `report list`.
@@ -133,6 +134,16 @@ async fn list(
         items.send(entry).await?;
     }
     Ok(())
+}
+
+/// Returns whether a report that `list` can show cites this message.
+pub(crate) async fn cites(admin: &Admin, archive: &BareJid, id: &str) -> Result<bool, Refusal> {
+    let store = admin.node.router.store();
+    let all = reports::newest(store, None, None, MAX_LISTED as usize).await?;
+    Ok(all.iter().any(|(reporter, report)| {
+        report.stanza_ids.iter().any(|cited| cited == id)
+            && report.rooms.get(id).unwrap_or(reporter) == archive
+    }))
 }
 
 async fn delete(

@@ -36,12 +36,12 @@ pub enum SpamCommand {
 }
 
 pub(super) const RULES: &[Rule] = &[
-    Rule::manage("spam/block", Change, &[Recorded("jid")]),
-    Rule::manage("spam/unblock", Change, &[Recorded("jid")]),
-    Rule::manage("spam/allow", Change, &[Recorded("jid")]),
-    Rule::manage("spam/list", Read, &[]),
+    Rule::manage("spam/block", Change, &[Recorded("jid")]).on_site(),
+    Rule::manage("spam/unblock", Change, &[Recorded("jid")]).on_site(),
+    Rule::manage("spam/allow", Change, &[Recorded("jid")]).on_site(),
+    Rule::manage("spam/list", Read, &[]).on_site(),
     Rule::manage("spam/check", Read, &[Recorded("jid")]),
-    Rule::manage("spam/status", Read, &[]),
+    Rule::manage("spam/status", Read, &[]).on_site(),
 ];
 
 /// The argument that names a sender.

@@ -45,7 +45,7 @@ pub(super) const RULES: &[Rule] = &[
         Change,
         &[Account("user"), Recorded("name")],
     ),
-    Rule::manage("upload/usage", Read, &[Account("user")]),
+    Rule::manage("upload/usage", Read, &[Account("user")]).on_site(),
 ];
 
 /// Arguments of `list` and `usage`.

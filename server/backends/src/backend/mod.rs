@@ -93,6 +93,11 @@ pub trait Backend: Send + Sync {
         unsupported(NOT_PERSISTENT)
     }
 
+    /// Returns the database's size without counting any rows, or `None` if there is no database.
+    fn size_bytes(&self) -> StoreFut<'_, Option<u64>> {
+        Box::pin(std::future::ready(Ok(None)))
+    }
+
     /// Returns the schema versions without counting any rows.
     fn schema_status(&self) -> StoreFut<'_, SchemaStatus> {
         unsupported(NOT_PERSISTENT)

@@ -87,6 +87,10 @@ impl Backend for PostgresBackend<'_> {
         Box::pin(async move { tools::status(&self.options()?).await })
     }
 
+    fn size_bytes(&self) -> StoreFut<'_, Option<u64>> {
+        Box::pin(async move { tools::size_bytes(&self.options()?).await.map(Some) })
+    }
+
     fn schema_status(&self) -> StoreFut<'_, SchemaStatus> {
         Box::pin(async move { tools::schema_status(&self.options()?).await })
     }

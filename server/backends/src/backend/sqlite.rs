@@ -17,6 +17,7 @@ use xmpp_core::BareJid;
 use super::Backend;
 use crate::blobs::{cold_dir, uploads_dir};
 use crate::events::outbox_gate;
+use crate::maintenance::backup::daily::DailyRun;
 use crate::maintenance::backup::{
     Backup, BackupContents, BackupError, Destination, LocalData, Source,
 };
@@ -97,6 +98,12 @@ impl Backend for SqliteBackend<'_> {
         Box::pin(async move { tools::status(&self.options()).await })
     }
 
+    fn size_bytes(&self) -> StoreFut<'_, Option<u64>> {
+        Box::pin(std::future::ready(Ok(Some(tools::size_bytes(
+            &self.options(),
+        )))))
+    }
+
     fn schema_status(&self) -> StoreFut<'_, SchemaStatus> {
         Box::pin(async move { tools::schema_status(&self.options()).await })
     }
@@ -133,6 +140,13 @@ impl Backup for SqliteBackend<'_> {
         with_files: bool,
     ) -> LocalBoxFuture<'a, Result<BackupContents, BackupError>> {
         Box::pin(async move { self.local_data().save(destination, with_files).await })
+    }
+
+    fn run_daily<'a>(
+        &'a self,
+        run: &'a DailyRun<'a>,
+    ) -> LocalBoxFuture<'a, Result<Option<BackupContents>, BackupError>> {
+        Box::pin(async move { self.local_data().run_daily(run).await })
     }
 
     fn restore<'a>(

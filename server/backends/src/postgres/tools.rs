@@ -150,6 +150,16 @@ pub async fn schema_status(options: &Options) -> Result<SchemaStatus, StoreError
         .map_err(|error| options.context.error(&error))
 }
 
+/// Returns the size of the database.
+pub async fn size_bytes(options: &Options) -> Result<u64, StoreError> {
+    let mut connection = connect::connect(options).await.map_err(OpenError::error)?;
+    let query = sqlx::query_scalar("SELECT pg_database_size(current_database())");
+    let bytes: Result<i64, _> = query.fetch_one(&mut connection).await;
+    Ok(bytes
+        .map_err(|error| options.context.error(&error))?
+        .unsigned_abs())
+}
+
 /// Reads the items of a collection.
 pub async fn read_items(
     options: &Options,

@@ -4,11 +4,12 @@
 use std::io::ErrorKind;
 use std::path::Path;
 use std::pin::pin;
+use std::sync::Arc;
 use std::time::Duration;
 
 use meerkat_storage::{BlobLocation, StoreError};
 use parking_lot::Mutex;
-use rusqlite::params;
+use rusqlite::{InterruptHandle, params};
 use tokio::fs::File;
 use tokio::time::sleep;
 
@@ -49,7 +50,7 @@ pub struct BlobLocations {
 }
 
 /// Copies all committed data into a new file. It acts as a reader, so its only effect on writers is
-/// that the WAL grows meanwhile.
+/// that the WAL grows meanwhile. Dropping the future aborts the copy.
 pub async fn copy(from: &Options, to: &Path) -> Result<(), StoreError> {
     let target = std::path::absolute(to).unwrap_or_else(|_| to.to_owned());
     let target = target.to_str().ok_or_else(|| {
@@ -65,8 +66,12 @@ pub async fn copy(from: &Options, to: &Path) -> Result<(), StoreError> {
     let created = private.open(to).await.map(drop);
     created.map_err(|error| StoreError::Unavailable(format!("{}: {error}", to.display())))?;
     let of_copy = ErrorContext::new(to, from.watch.clone());
+    let interrupt = InterruptOnDrop::default();
+    let handle = interrupt.0.clone();
     let mut copying = pin!(on_thread(from, move |from, named| {
-        let copied = read(from, named)?.execute("VACUUM INTO ?", params![target]);
+        let connection = read(from, named)?;
+        *handle.lock() = Some(connection.interrupt_handle());
+        let copied = connection.execute("VACUUM INTO ?", params![target]);
         // Except for corruption, errors concern the new file.
         copied.map_err(|error| if is_damage(&error) { named } else { &of_copy }.error(&error))
     }));
@@ -75,6 +80,19 @@ pub async fn copy(from: &Options, to: &Path) -> Result<(), StoreError> {
         tokio::select! {
             copied = &mut copying => return copied.map(drop),
             () = sleep(POLL_EVERY) => synced = sync_if_grown(to, synced).await?,
+        }
+    }
+}
+
+/// Aborts a statement of another thread. An abandoned reader would keep a stopping server from
+/// checkpointing its WAL.
+#[derive(Default)]
+struct InterruptOnDrop(Arc<Mutex<Option<InterruptHandle>>>);
+
+impl Drop for InterruptOnDrop {
+    fn drop(&mut self) {
+        if let Some(handle) = self.0.lock().take() {
+            handle.interrupt();
         }
     }
 }

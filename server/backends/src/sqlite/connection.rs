@@ -59,6 +59,11 @@ impl Connection {
         })
     }
 
+    /// Returns a handle with which another thread can abort the running statement.
+    pub fn interrupt_handle(&self) -> rusqlite::InterruptHandle {
+        self.inner.get_interrupt_handle()
+    }
+
     /// Runs statements, which share their parameters, and passes each result row to `visit`.
     /// Returns the number of changed rows.
     pub fn for_each<E: From<rusqlite::Error>>(

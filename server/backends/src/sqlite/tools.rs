@@ -18,6 +18,12 @@ pub async fn status(options: &Options) -> Result<DatabaseStatus, StoreError> {
     on_thread(options, read_status).await
 }
 
+/// Returns the size of the database file and its write-ahead log.
+pub fn size_bytes(options: &Options) -> u64 {
+    let files = ["", "-wal"].map(|suffix| open::suffixed(&options.path, suffix).metadata());
+    files.into_iter().flatten().map(|file| file.len()).sum()
+}
+
 fn read_status(options: &Options, named: &ErrorContext) -> Result<DatabaseStatus, StoreError> {
     let mut connection = read(options, named)?;
     let error = |error: SqliteError| named.error(&error);

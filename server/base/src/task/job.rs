@@ -37,6 +37,8 @@ pub struct History {
     pub last_run: Option<Millis>,
     /// The time and the text of the last error, which a later success does not clear.
     pub last_error: Option<(Millis, String)>,
+    /// The number of consecutive failed steps. A job with its own loop has no steps.
+    pub failures: u32,
 }
 
 /// The event that counts as a run of a job.
@@ -61,6 +63,18 @@ pub fn all() -> Vec<JobStatus> {
 /// Records that the current job starts a run. Does nothing outside a job.
 pub(super) fn record_run() {
     let _ = CURRENT.try_with(|history| history.lock().last_run = Some(Clock::System.now()));
+}
+
+/// Records whether a step of the current job has failed. Does nothing outside a job.
+pub(super) fn record_outcome(has_failed: bool) {
+    let _ = CURRENT.try_with(|history| {
+        let failures = &mut history.lock().failures;
+        *failures = if has_failed {
+            failures.saturating_add(1)
+        } else {
+            0
+        };
+    });
 }
 
 /// Records an error of the current job, without logging it. Does nothing outside a job.

@@ -22,7 +22,9 @@ use panics::Supervised;
 pub use panics::{
     Catch, Panicked, fatal_panic, panic_on_request, supervise_threads, until_fatal_panic,
 };
-pub use runner::{JobBuilder, JobRunner, NextStep, StepError, StepResult, Worker};
+pub use runner::{
+    JobBuilder, JobRunner, NextStep, StepError, StepResult, Worker, shortened_in_tests,
+};
 pub use runtime_thread::RuntimeThread;
 
 /// The name and the panic policy of a task that is about to be spawned. Every panic is logged with

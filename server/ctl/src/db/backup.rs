@@ -7,7 +7,8 @@ use std::path::Path;
 use std::time::Instant;
 
 use meerkat_backends::maintenance::backup::{
-    ArchiveError, Backup, BackupContents, BackupError, Destination, FileTotals, Source,
+    ArchiveError, Backup, BackupContents, BackupError, CONFIGURATION, Destination, FileTotals,
+    Source, manual,
 };
 use meerkat_membership::ClusterDirectory;
 
@@ -19,6 +20,7 @@ const BUFFER_BYTES: usize = 256 << 10;
 /// Writes a backup to a new directory, or to standard output.
 pub async fn save(
     backup: &dyn Backup,
+    data_dir: &Path,
     folder: &Path,
     with_files: bool,
 ) -> Result<Outcome, BackupError> {
@@ -30,6 +32,8 @@ pub async fn save(
             .save(Destination::Directory(folder), with_files)
             .await?
     };
+    // A data directory that is mounted read-only must not fail a complete backup.
+    let _ = manual::record(data_dir);
     let message = format!(
         "The backup was written to {} in {:.1} s",
         name(folder),
@@ -63,6 +67,7 @@ async fn save_to_stdout(
 pub async fn restore(
     backup: &dyn Backup,
     data_dir: &Path,
+    config_file: Option<&Path>,
     folder: &Path,
     replace: bool,
 ) -> Result<Outcome, BackupError> {
@@ -81,12 +86,23 @@ pub async fn restore(
     };
     let warning = "Warning: API tokens that were revoked after the backup are valid again, as are \
                    old passwords; check `meerkatctl token list` after the start.";
+    let note = configuration_note(folder, config_file).unwrap_or_default();
     let message = format!(
-        "Restored {} from {}. {warning} {next}",
+        "Restored {} from {}. {warning} {note}{next}",
         data_dir.display(),
         name(folder)
     );
     Ok(outcome(&contents, true, message))
+}
+
+/// Returns a sentence if the backup has another configuration than this installation.
+fn configuration_note(folder: &Path, config_file: Option<&Path>) -> Option<String> {
+    let saved = (!is_stream(folder)).then(|| folder.join(CONFIGURATION))?;
+    let current = config_file.and_then(|file| std::fs::read(file).ok());
+    (Some(std::fs::read(&saved).ok()?) != current).then(|| {
+        let saved = saved.display();
+        format!("The backup's configuration, {saved}, differs from this server's, and was not restored. ")
+    })
 }
 
 /// Returns the name of the backup in messages.

@@ -80,14 +80,19 @@ impl DatabaseCommand {
                 folder,
                 without_files,
                 ..
-            } => backup::save(backend.backup()?, &folder, !without_files)
+            } => backup::save(backend.backup()?, data_dir, &folder, !without_files)
                 .await?
                 .of("source", backend),
             DatabaseCommand::Restore {
-                folder, replace, ..
-            } => backup::restore(backend.backup()?, data_dir, &folder, replace)
-                .await?
-                .of("target", backend),
+                folder,
+                replace,
+                place,
+            } => {
+                let (backup, file) = (backend.backup()?, place.config_file());
+                backup::restore(backup, data_dir, file.as_deref(), &folder, replace)
+                    .await?
+                    .of("target", backend)
+            }
             DatabaseCommand::ForgetCluster(_) => forget_cluster(data_dir)?,
         })
     }

@@ -61,6 +61,7 @@ pub(super) fn invite(
         username: Some(username),
         uses: 1,
         group: Vec::new(),
+        note: None,
         qr: false,
     }))?;
     if shows_it {

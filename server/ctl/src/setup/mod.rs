@@ -3,6 +3,7 @@
 //! Every step checks whether it is already done, so the command can be run again after a timeout or
 //! an interruption.
 
+mod instructions;
 mod invitation;
 mod server;
 
@@ -14,7 +15,8 @@ use std::time::{Duration, Instant};
 
 use meerkat_admin::{Code, Refusal};
 use meerkat_installation::setup::{
-    self, Addresses, Network, Options, Plan, Reachability, Record, SetupError,
+    self, Addresses, Audience, Forwarding, Network, Options, Plan, Reachability, SetupError,
+    WebServer,
 };
 use meerkat_services::acme::{AcmeError, OrderStatus, Phase};
 use serde_json::json;
@@ -38,17 +40,29 @@ pub fn run(
     let mut errors = io::stderr();
     let mut console = Console(if as_json { &mut errors } else { &mut *out });
     let server = LocalServer::find(socket)?;
-    let with_turn = !options.no_turn && (server.runs_turn() || !setup::is_turn_port_taken());
-    let plan = Plan::new(options, server.config_file(options), with_turn, |domain| {
-        server.is_unused(domain)
-    })?;
+    let machine = server.machine(options);
+    let plan_for = |audience| {
+        let file = server.config_file(options);
+        Plan::new(options, file, &machine, audience, |domain| {
+            server.is_unused(domain)
+        })
+    };
+    let mut plan = plan_for(options.audience)?;
+    if plan.is_new {
+        plan.check_ports(options, &machine)?;
+        accept_terms(options, &plan, &Network::new(&plan)?, &mut console)?;
+        if plan.audience.is_none() && io::stdin().is_terminal() {
+            plan = plan_for(Some(ask_audience(&mut console)?))?;
+        }
+    }
     let network = Network::new(&plan)?;
     if plan.writes_file() {
-        plan.check_ports(&server.http_ports(), server.pid())?;
-        accept_terms(options, &plan, &network, &mut console)?;
         plan.write(options)?;
         console.print_line(&format!("Wrote {}", plan.file.display()))?;
-        if !with_turn && !options.no_turn {
+        if plan.is_new {
+            console.print_line(&instructions::choices(&plan))?;
+        }
+        if plan.is_new && !machine.with_turn && !options.no_turn {
             console.print_line(
                 "Warning: port 3478 is in use, so the relay for calls is disabled. Announce the other TURN \
                  server in [[modules.external_services.services]], or stop it and enable [modules.turn].",
@@ -65,7 +79,7 @@ pub fn run(
 
     let addresses = Addresses::new(&options.address);
     let records = setup::records(&plan, &addresses);
-    console.print_line(&instructions(options, &plan, &records, &addresses))?;
+    console.print_line(&instructions::tasks(options, &plan, &records, &addresses))?;
     let deadline = Instant::now() + Duration::from_secs(options.timeout);
     // A name that the CA has validated needs no probe.
     let is_complete =
@@ -82,10 +96,15 @@ pub fn run(
     let reachability = await_dns(problems, probe, deadline, &mut console)?;
     let certificate =
         await_certificate(&server, &plan, reachability, probe, deadline, &mut console)?;
-    let invitation = invitation::invite(&server, &plan, !options.no_group, !as_json, &mut console)?;
-    console.print_line("\n`meerkatctl doctor` checks the whole installation, and `meerkatctl invite create` invites more users.")?;
+    let with_group = !options.no_group && plan.audience != Some(Audience::Public);
+    let invitation = invitation::invite(&server, &plan, with_group, !as_json, &mut console)?;
+    console.print_line(&instructions::summary(&plan))?;
 
     if as_json {
+        let web_servers = Forwarding::of(&plan, &records).map(|forwarding| {
+            let entry = |server: WebServer| json!({ "name": server.name(), "configuration": server.configuration(&forwarding) });
+            WebServer::detect().into_iter().map(entry).collect::<Vec<_>>()
+        });
         let records = records
             .iter()
             .map(|one| json!({ "name": one.name, "type": one.kind(), "data": one.value() }));
@@ -98,6 +117,11 @@ pub fn run(
             "certificate": certificate,
             "admin": plan.admin,
             "invitation": invitation,
+            "for": plan.audience.map(Audience::as_str),
+            "site": format!("{}/", plan.site_url()),
+            "adminSite": plan.admin_url(),
+            "backups": plan.config.storage.backup.path.as_ref().map(|path| path.display().to_string()),
+            "webServers": web_servers.unwrap_or_default(),
         });
         json::done(out, path, &result).map_err(Failure::Output)?;
     }
@@ -160,69 +184,24 @@ fn accept_terms(
     }
 }
 
-fn instructions(
-    options: &Options,
-    plan: &Plan,
-    records: &[Record],
-    addresses: &Addresses,
-) -> String {
-    let width = records
-        .iter()
-        .map(|record| record.name.len() + 1)
-        .max()
-        .unwrap_or(0);
-    let mut lines = vec![
-        String::new(),
-        "Create these DNS records:".to_owned(),
-        String::new(),
-    ];
-    lines.extend(
-        records
-            .iter()
-            .map(|record| format!("  {}", record.line(width))),
-    );
-    if addresses.needs_ipv4 {
-        lines.push(
-            "\nThe public IPv4 address of this machine could not be determined. Use the address that is forwarded to it."
-                .to_owned(),
-        );
+fn ask_audience(console: &mut Console) -> Result<Audience, Failure> {
+    console.print_line(
+        "\nWhom is this server for?\n  \
+         family  Users who know each other. They are each other's contacts, and can share large files.\n  \
+         public  Strangers. There is no common group, and uploads and first contacts have tight limits.",
+    )?;
+    loop {
+        console.write("Family or public? [F/p] ")?;
+        let mut answer = String::new();
+        if matches!(io::stdin().read_line(&mut answer), Ok(0) | Err(_)) {
+            return Err(SetupError::NoAudience.into());
+        }
+        match answer.trim().to_lowercase().as_str() {
+            "" | "f" | "family" => return Ok(Audience::Family),
+            "p" | "public" => return Ok(Audience::Public),
+            _ => {}
+        }
     }
-    lines.push("\nOpen these TCP ports:\n".to_owned());
-    lines.extend(
-        setup::ports(plan)
-            .iter()
-            .map(|(port, purpose)| format!("  {port:<5} {purpose}")),
-    );
-    let udp = setup::udp_ports(plan);
-    if !udp.is_empty() {
-        lines.push("\nOpen these UDP ports:\n".to_owned());
-        lines.extend((udp.iter()).map(|(ports, purpose)| format!("  {ports:<11} {purpose}")));
-    }
-    let challenges = plan
-        .config
-        .listen
-        .http
-        .iter()
-        .find(|listener| listener.redirect);
-    if let Some(listener) = challenges.filter(|listener| listener.port != 80) {
-        lines.push(format!(
-            "\nForward /.well-known/acme-challenge/ from port 80 to port {} of this machine.",
-            listener.port
-        ));
-    }
-    if plan.has_other_host() && plan.config.tls.acme.dns_hook.is_none() {
-        lines.push(format!(
-            "\nThe CA validates {domain} at its own address. Configure that web site to redirect\n  \
-             http://{domain}/.well-known/acme-challenge/* to http://{host}/.well-known/acme-challenge/*",
-            domain = plan.domain,
-            host = plan.host
-        ));
-    }
-    lines.push(format!(
-        "\nWaiting up to {} seconds. You can press Ctrl-C, and run this command again later.",
-        options.timeout
-    ));
-    lines.join("\n")
 }
 
 fn await_dns(

@@ -14,9 +14,10 @@ use meerkat_admin::commands::turn::TurnCommand;
 use meerkat_admin::socket::protocol::Line;
 use meerkat_admin::{AdminCommand, Refusal};
 use meerkat_base::path_status::may_exist;
+use meerkat_config::{Domain, HttpTls};
 use meerkat_installation::container;
 use meerkat_installation::paths::LOG_NAME;
-use meerkat_installation::setup::{Options, Plan, SetupError};
+use meerkat_installation::setup::{Machine, Options, Plan, SetupError, is_turn_port_taken};
 use meerkat_services::acme::OrderStatus;
 use serde::de::{DeserializeOwned, IgnoredAny};
 
@@ -101,12 +102,35 @@ impl<'a> LocalServer<'a> {
         std::path::absolute(&file).unwrap_or(file)
     }
 
-    pub fn pid(&self) -> Option<u32> {
-        self.running.as_ref().map(|status| status.pid)
+    /// Collects what the plan depends on.
+    pub fn machine(&self, options: &Options) -> Machine {
+        let status = self.running.as_ref();
+        let port = |address: &str| Some(address.parse::<SocketAddr>().ok()?.port());
+        let own = status
+            .iter()
+            .flat_map(|status| status.http.iter().chain(&status.clients));
+        let is_established = |status: &&Status| {
+            options.domain.parse::<Domain>().is_ok_and(|domain| {
+                status.hosts.iter().any(|host| host == domain.as_str())
+                    && self.count_accounts(&domain).is_ok_and(|count| count != 0)
+            })
+        };
+        let https = status.filter(is_established).and_then(|status| {
+            (status.http.iter()).find(|listener| listener.tls == HttpTls::Direct.as_str())
+        });
+        Machine {
+            has_unit: has_unit(&options.place),
+            pid: status.map(|status| status.pid),
+            data_dir: status.map(|status| PathBuf::from(&status.data_dir)),
+            store: status.and_then(|status| status.store.as_ref()?.parse().ok()),
+            own_ports: own.filter_map(|listener| port(&listener.address)).collect(),
+            established_https_port: https.and_then(|listener| port(&listener.address)),
+            with_turn: !options.no_turn && (self.runs_turn() || !is_turn_port_taken()),
+        }
     }
 
     /// Returns whether the running server has the built-in TURN server enabled.
-    pub fn runs_turn(&self) -> bool {
+    fn runs_turn(&self) -> bool {
         let relays = self.list::<IgnoredAny>(&AdminCommand::Turn(TurnCommand::Status {}));
         relays.is_ok_and(|relays| !relays.is_empty())
     }
@@ -114,13 +138,6 @@ impl<'a> LocalServer<'a> {
     /// Returns whether a domain is known to have no accounts, which only a running server can tell.
     pub fn is_unused(&self, domain: &str) -> bool {
         self.count_accounts(domain).is_ok_and(|count| count == 0)
-    }
-
-    pub fn http_ports(&self) -> Vec<u16> {
-        let listeners = self.running.iter().flat_map(|status| &status.http);
-        listeners
-            .filter_map(|listener| Some(listener.address.parse::<SocketAddr>().ok()?.port()))
-            .collect()
     }
 
     /// Starts or restarts the server unless it runs with the plan's configuration, and waits until

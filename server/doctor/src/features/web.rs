@@ -2,7 +2,7 @@
 
 use meerkat_base::finding::Finding;
 use meerkat_config::Uri;
-use meerkat_transport::http::{probe, web_client_dir};
+use meerkat_transport::http::{probe, web_client_dir, web_client_page};
 
 use super::site::{Site, Visit};
 use super::{Context, Problem, findings};
@@ -74,7 +74,12 @@ async fn pages(context: &Context<'_>, domain: &str) -> Vec<Finding> {
         found.extend(findings(
             &web_client,
             problems,
-            format!("{}/ {}", site.base, visit.summary),
+            format!(
+                "{}/{}/ {}",
+                site.base,
+                web_client_page(context.config),
+                visit.summary
+            ),
         ));
     } else {
         found.push(Finding::ok(web_client, DISABLED));
@@ -100,8 +105,9 @@ async fn web_client_problems(
             or set modules.web_client.enabled = false";
         return vec![Problem::warning(seen, advice)];
     }
+    let page = format!("/{}/", web_client_page(context.config));
     let mut problems = site
-        .problems_with(visit, &["/", "/web-client/converse.min.js"])
+        .problems_with(visit, &[&page, "/web-client/converse.min.js"])
         .await;
     if !modules.websocket.enabled && !modules.bosh.enabled {
         problems.push(Problem::warning(

@@ -2,6 +2,7 @@
 
 mod limits;
 mod logins;
+mod rooms;
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
@@ -14,6 +15,7 @@ use xmpp_core::sasl::ScramSecret;
 use crate::report::{DataKind, ImportReport};
 pub use limits::ConfiguredLimit;
 use logins::CredentialCounts;
+use rooms::OverriddenRooms;
 
 /// The maximum number of notes that quote a name from the sources.
 const MAX_NAMED_NOTES: usize = 100;
@@ -44,6 +46,7 @@ impl Advice {
 /// Collects observations during a pass.
 #[derive(Default)]
 pub struct Advisor {
+    pub overridden_rooms: OverriddenRooms,
     notes: BTreeSet<Advice>,
     credentials: BTreeMap<String, CredentialCounts>,
     totals: HashMap<(ConfiguredLimit, BareJid), usize>,
@@ -127,12 +130,24 @@ impl Advisor {
         }
     }
 
-    pub fn note_archive_age(&mut self, config: &Config, host: &str, age: Millis) {
-        let key = match config.domain(host).modules.mam.retention_days {
-            Some(_) => "domain.modules.mam.retention_days",
-            None => "modules.mam.retention_days",
+    /// Records the age of an archive in `domain`, which is `host` or one of its room services.
+    pub fn note_archive_age(&mut self, config: &Config, host: &str, domain: &str, age: Millis) {
+        let (own, is_room) = (config.domain(host).modules, domain != host);
+        let key = if is_room && own.muc.retention_days.is_some() {
+            "domain.modules.muc.retention_days"
+        } else if is_room && config.modules.muc.retention_days.is_some() {
+            "modules.muc.retention_days"
+        } else if own.mam.retention_days.is_some() {
+            "domain.modules.mam.retention_days"
+        } else {
+            "modules.mam.retention_days"
         };
-        self.note_age(key, config.retention_days(host), age);
+        let retention = if is_room {
+            config.room_retention_days(host)
+        } else {
+            config.retention_days(host)
+        };
+        self.note_age(key, retention, age);
     }
 
     pub fn note_offline_age(&mut self, config: &Config, age: Millis) {
@@ -185,6 +200,7 @@ impl Advisor {
         for (domain, counts) in &self.credentials {
             advice.extend(counts.advise(config, domain));
         }
+        advice.extend(self.overridden_rooms.advise());
         advice.extend(self.notes);
         for (limit, (amount, owner)) in &self.peaks {
             advice.extend(limit.advise(config, *amount, owner));

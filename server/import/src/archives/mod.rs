@@ -109,7 +109,8 @@ impl Archives {
                 .now
                 .saturating_sub(checkpoint.oldest.unwrap_or(pass.now));
             let host = pass.domains.host_of(owner.domain());
-            pass.advisor.note_archive_age(pass.config, host, age);
+            pass.advisor
+                .note_archive_age(pass.config, host, owner.domain(), age);
         }
     }
 

@@ -28,7 +28,7 @@ pub fn import(pass: &mut Pass<'_>, room: Room, location: &Location) -> Result<()
     if pass.owners.kind(&jid).is_some() {
         return Err(LossReason::DuplicateOwner(jid).into());
     }
-    let mut builder = configure(pass, room.protocol, location);
+    let mut builder = configure(pass, &jid, room.protocol, location);
     if let Some(subject) = room.subject {
         builder.set_subject(&jid, &subject.text, subject.nick.as_deref(), subject.time);
     }
@@ -68,13 +68,24 @@ pub fn fence(room: AccountNumber) -> Fence {
     Fence { room, epoch: 0 }
 }
 
-fn configure(pass: &mut Pass<'_>, protocol: RoomProtocol, location: &Location) -> RoomBuilder {
+fn configure(
+    pass: &mut Pass<'_>,
+    jid: &BareJid,
+    protocol: RoomProtocol,
+    location: &Location,
+) -> RoomBuilder {
     let settings = &pass.config.modules.muc;
     match protocol {
         RoomProtocol::Muc(fields) => {
             let (builder, errors) = RoomBuilder::muc(&fields, settings);
             for error in errors {
                 pass.report.lose("room settings", error, location);
+            }
+            let host = pass.domains.host_of(jid.domain());
+            for setting in builder.overridden(&fields, pass.config, host) {
+                pass.advisor
+                    .overridden_rooms
+                    .add(setting, jid, pass.config, host);
             }
             if !builder.is_persistent() {
                 pass.advisor.note_temporary_room();

@@ -7,10 +7,13 @@ use std::path::Path;
 
 use meerkat_base::atomic_file;
 use meerkat_config::Secret;
+use meerkat_net::tls::ascii;
 use sha2::{Digest, Sha256};
 use xmpp_core::BareJid;
 
-use super::Options;
+use super::storage::StoragePlan;
+use super::web_ports::WebPorts;
+use super::{Audience, Options, audience};
 
 /// SHA-256 of packaging/meerkat.toml in each release. Only these files are replaced.
 const PACKAGED: &[&str] = &[
@@ -19,8 +22,6 @@ const PACKAGED: &[&str] = &[
 ];
 /// Starts the last line of a file that setup writes.
 const CHECKSUM: &str = "# Setup replaces this file only while it matches this checksum: ";
-const HTTPS_PORT: u16 = 5443;
-pub const CHALLENGE_PORT: u16 = 80;
 
 pub fn is_packaged(contents: &[u8]) -> bool {
     PACKAGED.contains(&hex::encode(Sha256::digest(contents)).as_str())
@@ -40,8 +41,32 @@ pub fn with_checksum(settings: &str) -> String {
     )
 }
 
-/// Renders the configuration. `host` is in ASCII, and `None` if it equals the domain.
-pub fn render(options: &Options, admin: &BareJid, host: Option<&str>, with_turn: bool) -> String {
+/// Returns a file that setup wrote, with another `general.http_url`.
+pub fn with_http_url(text: &str, url: &str) -> String {
+    let settings = text
+        .rsplit_once(CHECKSUM)
+        .map_or(text, |(settings, _)| settings);
+    let lines = settings.split_inclusive('\n');
+    let others: String = lines
+        .filter(|line| !line.starts_with("http_url = "))
+        .collect();
+    let general = format!("[general]\nhttp_url = {}\n", quoted(url));
+    with_checksum(&others.replacen("[general]\n", &general, 1))
+}
+
+/// What setup has decided, apart from the options and the HTTP listeners.
+pub(super) struct Choices<'a> {
+    pub admin: &'a BareJid,
+    /// In ASCII; `None` if it equals the domain.
+    pub host: Option<&'a str>,
+    pub audience: Option<Audience>,
+    pub storage: StoragePlan,
+    pub with_turn: bool,
+}
+
+/// Renders the configuration.
+pub(super) fn render(options: &Options, choices: &Choices<'_>, ports: &WebPorts) -> String {
+    let (admin, host) = (choices.admin, choices.host);
     let line = |key: &str, value: Option<&str>| {
         value
             .map(|value| format!("{key} = {}\n", quoted(value)))
@@ -59,9 +84,14 @@ pub fn render(options: &Options, admin: &BareJid, host: Option<&str>, with_turn:
     );
     text += &line(
         "http_url",
-        host.map(|host| format!("https://{host}:{HTTPS_PORT}"))
-            .as_deref(),
+        ports.url(&ascii(admin.domain()), host).as_deref(),
     );
+    text += "\n# The administrators can sign in at /admin/, and get a message when a check of `meerkatctl doctor` fails.\n\
+             [admin]\nsite = true\nalerts = true\n";
+    if let Some(path) = &choices.storage.backups {
+        text += "\n# A backup is created here every day. Copy the backups to another machine.\n[storage.backup]\n";
+        text += &line("path", Some(&path.to_string_lossy()));
+    }
     text += "\n[tls.acme]\nenabled = true\n";
     text += &line("contact", options.email.as_deref());
     text += &line("directory", options.acme_directory.as_deref());
@@ -69,20 +99,9 @@ pub fn render(options: &Options, admin: &BareJid, host: Option<&str>, with_turn:
     text += &line("dns_hook", options.dns_hook.as_deref());
     text += &line("eab_key_id", options.eab_key_id.as_deref());
     text += &line("eab_hmac_key", options.eab_hmac_key.as_deref());
-    if options.dns_hook.is_none() {
-        let port = options.http_port.unwrap_or(CHALLENGE_PORT);
-        text += &format!(
-            "\n# ACME challenges. Other requests are redirected to HTTPS.\n[[listen.http]]\nport = {port}\nredirect = true\n"
-        );
-    }
-    text += &format!(
-        "\n# Uploads, invitations and the web client.\n[[listen.http]]\nport = {HTTPS_PORT}\ntls = \"direct\"\n"
-    );
-    text += "\n# Users cannot register the name of a deleted account, or choose a short password.\n\
-             [modules.register]\nkeep_deleted_days = 365\nmin_password_length = 8\n";
-    text += "\n# If you open registration, a new account can write to only this many strangers a day.\n\
-             [modules.spam]\nnew_account_contacts_per_day = 20\n";
-    if with_turn {
+    text += &ports.render();
+    text += &audience::render(choices.audience, &choices.storage);
+    if choices.with_turn {
         text += "\n# The relay for calls between devices that cannot reach each other.\n\
                  [modules.turn]\nenabled = true\n";
         text += &line("host", host);

@@ -45,6 +45,8 @@ pub enum SetupError {
     File { file: PathBuf, error: io::Error },
     #[error(fmt = fmt_port_error)]
     Port { port: u16, error: io::Error },
+    #[error("--https-port: cannot listen on port {port}: {error}. Nothing was changed")]
+    HttpsPort { port: u16, error: io::Error },
     #[error("--acme-ca: {0}")]
     Trust(HttpError),
     #[error("{0}. Nothing was changed")]
@@ -57,6 +59,10 @@ pub enum SetupError {
     NeedsTerms(String),
     #[error("the terms of service were not accepted. Nothing was changed")]
     TermsDeclined,
+    #[error(
+        "the question was not answered, so nothing was changed. Use --for family or --for public"
+    )]
+    NoAudience,
     #[error("the configuration was written, but the server did not start: {0}")]
     Start(String),
     /// The running server could not start with the new file, for this reason.

@@ -3,28 +3,40 @@
 //! The interaction with the operator and with the server is in `ctl/setup`.
 
 mod addresses;
+mod audience;
 mod config_file;
 mod error;
+mod machine;
 mod network;
 mod plan;
 mod reachability;
 mod records;
+mod storage;
+mod web_ports;
+mod web_server;
 
 use std::net::IpAddr;
 use std::path::PathBuf;
 
 use crate::paths::ConfigArgs;
 pub use addresses::Addresses;
+pub use audience::Audience;
 pub use error::SetupError;
+pub use machine::{Machine, is_turn_port_taken};
 pub use network::Network;
-pub use plan::{Plan, is_turn_port_taken};
+pub use plan::Plan;
 pub use reachability::Reachability;
 pub use records::{Record, ports, records, udp_ports};
+pub use web_ports::HttpsFallback;
+pub use web_server::{Forwarding, WebServer};
 
 #[derive(clap::Args)]
 pub struct Options {
     /// The domain of the accounts: example.org for juliet@example.org
     pub domain: String,
+    /// Whom the server is for [default: ask on a terminal; otherwise a group of all users, and the default limits]
+    #[arg(long = "for", value_name = "WHOM")]
+    pub audience: Option<Audience>,
     /// This machine's host name, if the domain itself points to a separate web site [default: the
     /// domain]
     #[arg(long, value_name = "NAME")]
@@ -51,6 +63,12 @@ pub struct Options {
     /// 80 [default: 80]
     #[arg(long, value_name = "PORT", value_parser = clap::value_parser!(u16).range(1..), conflicts_with = "dns_hook")]
     pub http_port: Option<u16>,
+    /// The port of the web site and of uploads [default: 443 if it is free, otherwise 5443]
+    #[arg(long, value_name = "PORT", value_parser = clap::value_parser!(u16).range(1..), conflicts_with = "behind_proxy")]
+    pub https_port: Option<u16>,
+    /// Leave ports 80 and 443 to a web server that forwards requests, print its configuration, and make links point to it
+    #[arg(long)]
+    pub behind_proxy: bool,
     /// Validate with DNS-01 through this web service (lego's httpreq protocol) instead of on port
     /// 80
     #[arg(

@@ -2,14 +2,17 @@
 
 use std::fs::Metadata;
 use std::io;
-use std::net::{Ipv4Addr, TcpListener, UdpSocket};
 use std::path::{Path, PathBuf};
 
-use meerkat_config::{Config, Domain, Secret, Turn};
+use meerkat_config::{Config, Domain, HttpListener, Secret};
 use meerkat_net::tls::{ascii, is_public_name};
+use meerkat_services::uploads::PublicUrl;
 use xmpp_core::BareJid;
 
-use super::{Options, SetupError, config_file};
+use super::config_file::{self, Choices};
+use super::storage::StoragePlan;
+use super::web_ports::{WebPorts, proxy_listener};
+use super::{Audience, HttpsFallback, Machine, Options, SetupError};
 
 const DEFAULT_ADMIN: &str = "admin";
 
@@ -26,6 +29,13 @@ pub struct Plan {
     old_file: Option<(Vec<u8>, Metadata)>,
     /// The configuration that the server will run with.
     pub config: Config,
+    /// Whether the configuration is written from scratch.
+    pub is_new: bool,
+    /// Whether setup is the only author of the file.
+    is_generated: bool,
+    pub audience: Option<Audience>,
+    /// Set if a new configuration cannot use port 443.
+    pub https_fallback: Option<HttpsFallback>,
 }
 
 impl Plan {
@@ -34,7 +44,8 @@ impl Plan {
     pub fn new(
         options: &Options,
         file: PathBuf,
-        with_turn: bool,
+        machine: &Machine,
+        audience: Option<Audience>,
         is_unused: impl Fn(&Domain) -> bool,
     ) -> Result<Plan, SetupError> {
         let domain = public_domain(&options.domain)?;
@@ -52,15 +63,22 @@ impl Plan {
             }
             read => read.ok(),
         };
-        let text = config_file::render(options, &admin, other_host, with_turn);
         let environment = meerkat_config::environment();
+        let parse = |text: &str| {
+            meerkat_config::parse(text, Path::new("the generated configuration"), &environment)
+        };
+        let choices = Choices {
+            admin: &admin,
+            host: other_host,
+            audience,
+            storage: StoragePlan::new(options, machine, &parse("").unwrap_or_default()),
+            with_turn: machine.with_turn,
+        };
+        let render = |ports: &WebPorts| config_file::render(options, &choices, ports);
+        let ports = WebPorts::choose(options, machine, |ports| parse(&render(ports)).ok());
+        let text = render(&ports);
         // Also validates the options.
-        let generated = meerkat_config::parse(
-            &text,
-            Path::new("the generated configuration"),
-            &environment,
-        );
-        let generated = generated.map_err(SetupError::Configuration)?;
+        let generated = parse(&text).map_err(SetupError::Configuration)?;
 
         let is_abandoned = |contents: &[u8]| {
             let former = meerkat_config::parse(&String::from_utf8_lossy(contents), &file, &[]);
@@ -103,6 +121,10 @@ impl Plan {
                 None => Ok(Plan {
                     new_text: Some(config_file::with_checksum(&text)),
                     old_file: existing.zip(file.metadata().ok()),
+                    is_new: true,
+                    is_generated: true,
+                    audience,
+                    https_fallback: ports.fallback,
                     ..Plan::of(domain, admin, file, generated)
                 }),
             };
@@ -122,7 +144,22 @@ impl Plan {
             let settings = key.map_or(settings.clone(), |key| settings.replace(key, "***"));
             return Err(SetupError::OwnFile { file, settings });
         }
-        let plan = Plan::of(domain, admin.clone(), file, config);
+        let contents = existing.unwrap_or_default();
+        let old_text = String::from_utf8_lossy(&contents).into_owned();
+        let recorded = Audience::of_file(&old_text);
+        let mut plan = Plan {
+            is_generated: config_file::is_generated(&contents),
+            audience: recorded.or(audience),
+            ..Plan::of(domain, admin.clone(), file, config)
+        };
+        if options.behind_proxy && plan.proxy_listener().is_some() && !plan.links_use_port_443() {
+            // The HTTPS listener stays, so that the earlier links still work.
+            let amended = config_file::with_http_url(&old_text, &format!("https://{}", plan.host));
+            plan.config = meerkat_config::parse(&amended, &plan.file, &environment)
+                .map_err(SetupError::Configuration)?;
+            plan.new_text = Some(amended);
+            plan.old_file = plan.file.metadata().ok().map(|old| (contents, old));
+        }
         let acme = &plan.config.tls.acme;
         let wanted = &generated.tls.acme;
         let has_port = |port| {
@@ -149,6 +186,21 @@ impl Plan {
             (
                 "--http-port",
                 options.http_port.is_some_and(|port| !has_port(port)),
+            ),
+            (
+                "--for",
+                audience.is_some()
+                    && recorded != audience
+                    && (plan.is_generated || recorded.is_some()),
+            ),
+            (
+                "--https-port",
+                options.https_port.is_some_and(|port| !has_port(port)),
+            ),
+            (
+                "--behind-proxy",
+                options.behind_proxy
+                    && (proxy_listener(&plan.config).is_none() || !plan.links_use_port_443()),
             ),
             (
                 "--dns-hook",
@@ -205,6 +257,10 @@ impl Plan {
             new_text: None,
             old_file: None,
             config,
+            is_new: false,
+            is_generated: false,
+            audience: None,
+            https_fallback: None,
         }
     }
 
@@ -217,33 +273,40 @@ impl Plan {
         self.host != ascii(&self.domain)
     }
 
-    /// Checks that the ACME challenge ports can be bound. Otherwise no order could succeed.
-    /// `own` lists the running server's HTTP ports, and `pid` is
-    /// its process id.
-    pub fn check_ports(&self, own: &[u16], pid: Option<u32>) -> Result<(), SetupError> {
-        let listeners = self.config.listen.http.iter();
-        for listener in
-            listeners.filter(|listener| listener.redirect && !own.contains(&listener.port))
+    /// Returns the URL of the web site, without a final slash.
+    pub fn site_url(&self) -> String {
+        PublicUrl::configured(&self.config)
+            .base(self.config.general.http_url.as_ref(), &self.domain)
+    }
+
+    /// Returns the URL at which administrators sign in, if they can.
+    pub fn admin_url(&self) -> Option<String> {
+        (self.config.admin.site).then(|| format!("{}/admin/", self.site_url()))
+    }
+
+    /// Returns whether links begin with `https://HOST/`.
+    pub fn links_use_port_443(&self) -> bool {
+        self.site_url() == format!("https://{}", self.host)
+    }
+
+    /// Returns the listener that setup has written for a web server.
+    pub(super) fn proxy_listener(&self) -> Option<&HttpListener> {
+        proxy_listener(&self.config).filter(|_| self.is_generated)
+    }
+
+    /// Checks that the ports for ACME challenges and `--https-port` can be bound. Otherwise no
+    /// order could succeed, or the server could not start.
+    pub fn check_ports(&self, options: &Options, machine: &Machine) -> Result<(), SetupError> {
+        for HttpListener {
+            ip, port, redirect, ..
+        } in &self.config.listen.http
         {
-            let port = listener.port;
-            if pid.is_some_and(|pid| may_bind(pid, port) == Some(false)) {
-                return Err(SetupError::Port {
-                    port,
-                    error: io::ErrorKind::PermissionDenied.into(),
-                });
-            }
-            let first = if listener.ip.is_unspecified() {
-                Ipv4Addr::UNSPECIFIED.into()
-            } else {
-                listener.ip
-            };
-            TcpListener::bind((first, port)).map_err(|error| SetupError::Port { port, error })?;
-            // A web server may listen on IPv6 only. The machine may also have no IPv6.
-            match TcpListener::bind((listener.ip, port)) {
-                Err(error) if error.kind() == io::ErrorKind::AddrInUse => {
-                    return Err(SetupError::Port { port, error });
-                }
-                _ => {}
+            let (ip, port) = (*ip, *port);
+            if *redirect {
+                (machine.check_port(ip, port)).map_err(|error| SetupError::Port { port, error })?;
+            } else if options.https_port == Some(port) {
+                (machine.check_port(ip, port))
+                    .map_err(|error| SetupError::HttpsPort { port, error })?;
             }
         }
         Ok(())
@@ -253,6 +316,12 @@ impl Plan {
         let Some(text) = &self.new_text else {
             return Ok(());
         };
+        // The options of this run do not show whether an amended file has secrets.
+        if let Some((_, old)) = self.old_file.as_ref().filter(|_| !self.is_new) {
+            let file = self.file.clone();
+            return config_file::restore(&file, text.as_bytes(), old)
+                .map_err(|error| SetupError::File { file, error });
+        }
         config_file::write(
             &self.file,
             text,
@@ -274,40 +343,6 @@ impl Plan {
         let file = self.file.clone();
         restored.map_err(|error| SetupError::File { file, error })
     }
-}
-
-/// Returns whether a program has the TURN port, as coturn does beside a former XMPP server.
-pub fn is_turn_port_taken() -> bool {
-    let defaults = meerkat_config::parse("", Path::new("defaults"), &meerkat_config::environment());
-    let turn = defaults.map_or_else(|_| Turn::default(), |config| config.modules.turn);
-    let any = Ipv4Addr::UNSPECIFIED.into();
-    let address = (
-        if turn.ip.is_unspecified() {
-            any
-        } else {
-            turn.ip
-        },
-        turn.port,
-    );
-    let errors = [
-        UdpSocket::bind(address).err(),
-        TcpListener::bind(address).err(),
-    ];
-    (errors.iter().flatten()).any(|error| error.kind() == io::ErrorKind::AddrInUse)
-}
-
-/// Returns whether process `pid` may bind `port`. Setup may run as root while the server lacks
-/// CAP_NET_BIND_SERVICE (capabilities(7)).
-fn may_bind(pid: u32, port: u16) -> Option<bool> {
-    const NET_BIND_SERVICE: u64 = 1 << 10;
-    let first_unprivileged =
-        std::fs::read_to_string("/proc/sys/net/ipv4/ip_unprivileged_port_start").ok()?;
-    let status = std::fs::read_to_string(format!("/proc/{pid}/status")).ok()?;
-    let capabilities = status
-        .lines()
-        .find_map(|line| line.strip_prefix("CapEff:"))?;
-    let has_capability = u64::from_str_radix(capabilities.trim(), 16).ok()? & NET_BIND_SERVICE != 0;
-    Some(has_capability || port >= first_unprivileged.trim().parse().ok()?)
 }
 
 fn public_domain(name: &str) -> Result<Domain, SetupError> {

@@ -6,10 +6,12 @@ use meerkat_config::{HostedService, HttpTls, S2sTls, TlsMode};
 use meerkat_net::dns::Zone;
 use meerkat_net::tls::ascii;
 
-use super::config_file::CHALLENGE_PORT;
+use super::web_ports::{CHALLENGE_PORT, HTTPS_PORT};
 use super::{Addresses, Plan};
 
 const TTL_SECONDS: u32 = 3600;
+/// The SRV priority of the other client ports beside a port that is shared with HTTPS.
+const FALLBACK_PRIORITY: u16 = 10;
 const UNKNOWN_IPV4: &str = "YOUR-PUBLIC-IPV4-ADDRESS";
 
 pub struct Record {
@@ -22,9 +24,18 @@ enum Data {
     Address(Option<IpAddr>),
     Alias(String),
     Service {
+        priority: u16,
         port: u16,
         host: String,
     },
+}
+
+/// An SRV service of the domain (RFC 6120 section 3.2.1, XEP-0368).
+struct Service {
+    name: &'static str,
+    priority: u16,
+    port: u16,
+    purpose: &'static str,
 }
 
 pub fn records(plan: &Plan, addresses: &Addresses) -> Vec<Record> {
@@ -52,10 +63,11 @@ pub fn records(plan: &Plan, addresses: &Addresses) -> Vec<Record> {
             });
         }
     }
-    let services = services(plan).into_iter().map(|(service, port, _)| Record {
-        name: format!("{service}._tcp.{domain}"),
+    let services = services(plan).into_iter().map(|service| Record {
+        name: format!("{}._tcp.{domain}", service.name),
         data: Data::Service {
-            port,
+            priority: service.priority,
+            port: service.port,
             host: host.clone(),
         },
     });
@@ -67,7 +79,7 @@ pub fn records(plan: &Plan, addresses: &Addresses) -> Vec<Record> {
 pub fn ports(plan: &Plan) -> Vec<(u16, &'static str)> {
     let mut ports: Vec<_> = services(plan)
         .into_iter()
-        .map(|(_, port, purpose)| (port, purpose))
+        .map(|service| (service.port, service.purpose))
         .collect();
     let https = plan
         .config
@@ -75,7 +87,16 @@ pub fn ports(plan: &Plan) -> Vec<(u16, &'static str)> {
         .http
         .iter()
         .find(|listener| listener.tls == HttpTls::Direct);
-    ports.extend(https.map(|listener| (listener.port, "uploads, invitations and the web client")));
+    let proxied = plan.proxy_listener().map(|_| HTTPS_PORT);
+    for port in https
+        .map(|listener| listener.port)
+        .into_iter()
+        .chain(proxied)
+    {
+        if ports.iter().all(|(other, _)| *other != port) {
+            ports.push((port, "the web site and uploads"));
+        }
+    }
     ports.extend(
         plan.config
             .tls
@@ -105,14 +126,22 @@ pub fn udp_ports(plan: &Plan) -> Vec<(String, &'static str)> {
     ]
 }
 
-/// Returns the name, port and purpose of each SRV service (RFC 6120 section 3.2.1, XEP-0368).
-fn services(plan: &Plan) -> Vec<(&'static str, u16, &'static str)> {
+/// Conversations and Monal try all records of both client services in the order of their
+/// priorities, and never guess port 443. A shared port therefore comes first: on a network that
+/// drops other ports, each record before it would cost a timeout at every connection.
+fn services(plan: &Plan) -> Vec<Service> {
     let listen = &plan.config.listen;
+    let shared = listen
+        .shared_ports()
+        .next()
+        .map(|shared| listen.c2s[shared.c2s].port);
+    let fallback = shared.map_or(0, |_| FALLBACK_PRIORITY);
     let clients = |is_direct| {
-        let listener = listen
-            .c2s
-            .iter()
-            .find(|at| at.tls != TlsMode::None && (at.tls == TlsMode::Direct) == is_direct);
+        let listener = listen.c2s.iter().find(|at| {
+            at.tls != TlsMode::None
+                && (at.tls == TlsMode::Direct) == is_direct
+                && Some(at.port) != shared
+        });
         listener.map(|listener| listener.port)
     };
     let servers = |tls| {
@@ -123,17 +152,36 @@ fn services(plan: &Plan) -> Vec<(&'static str, u16, &'static str)> {
             .map(|listener| listener.port)
     };
     let all = [
-        ("_xmpp-client", clients(false), "clients"),
-        ("_xmpps-client", clients(true), "clients, direct TLS"),
-        ("_xmpp-server", servers(S2sTls::Starttls), "federation"),
+        (
+            "_xmpps-client",
+            0,
+            shared,
+            "the web site, uploads, and clients with direct TLS",
+        ),
+        ("_xmpp-client", fallback, clients(false), "clients"),
+        (
+            "_xmpps-client",
+            fallback,
+            clients(true),
+            "clients, direct TLS",
+        ),
+        ("_xmpp-server", 0, servers(S2sTls::Starttls), "federation"),
         (
             "_xmpps-server",
+            0,
             servers(S2sTls::Direct),
             "federation, direct TLS",
         ),
     ];
     all.into_iter()
-        .filter_map(|(service, port, purpose)| Some((service, port?, purpose)))
+        .filter_map(|(name, priority, port, purpose)| {
+            Some(Service {
+                name,
+                priority,
+                port: port?,
+                purpose,
+            })
+        })
         .collect()
 }
 
@@ -168,7 +216,11 @@ impl Record {
                 address.map_or_else(|| UNKNOWN_IPV4.to_owned(), |address| address.to_string())
             }
             Data::Alias(host) => format!("{host}."),
-            Data::Service { port, host } => format!("0 5 {port} {host}."),
+            Data::Service {
+                priority,
+                port,
+                host,
+            } => format!("{priority} 5 {port} {host}."),
         }
     }
 
@@ -177,7 +229,7 @@ impl Record {
     pub(super) async fn problem(&self, zone: &Zone, own: &Addresses) -> Option<String> {
         let name = &self.name;
         let failed = |error| Some(format!("{name}: the query failed: {error}"));
-        let Data::Service { port, host } = &self.data else {
+        let Data::Service { port, host, .. } = &self.data else {
             return match zone.addresses(name).await {
                 Ok(found) if found.is_empty() => Some(format!("{name} has no address yet")),
                 Ok(found) => found.into_iter().find(|address| !own.may_be_own(*address)).map(|other| {
@@ -195,6 +247,13 @@ impl Record {
                 None
             }
             Ok(found) => Some(match found.first() {
+                // One service can have a record for each of several ports.
+                Some(other) if other.host == *host => {
+                    format!(
+                        "{name} has a record for port {}, but none for port {port} yet",
+                        other.port
+                    )
+                }
                 Some(other) => {
                     format!(
                         "{name} points to {}:{} instead of {host}:{port}",

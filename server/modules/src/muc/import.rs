@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use meerkat_base::time::Millis;
-use meerkat_config::Muc;
+use meerkat_config::{Config, Muc, RoomInviters};
 use meerkat_storage::records::encode;
 use meerkat_storage::rooms::AFFILIATION;
 use meerkat_storage::{ItemChange, MessageId};
@@ -39,6 +39,19 @@ pub enum RoomImportError {
     /// Another field has an unusable value.
     #[error("the value of {0} is too long or not supported")]
     Field(String),
+}
+
+/// A setting of a room that the server's configuration overrides.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum OverriddenSetting {
+    /// The room forbids invitations, and `modules.muc.inviters` allows them.
+    Invitations,
+    /// The room is not archived, and `modules.mam.enforce` archives it.
+    NoArchive,
+    /// The room is archived, and `modules.mam.enabled` is off.
+    Archive,
+    /// The room admits more occupants than `modules.muc.occupants`.
+    Occupants,
 }
 
 impl RoomBuilder {
@@ -94,6 +107,40 @@ impl RoomBuilder {
     /// Returns whether the room outlives its last occupant.
     pub fn is_persistent(&self) -> bool {
         self.0.config.persistent
+    }
+
+    /// Returns the settings among the `fields` of a MUC room that will have no effect. `host` is the
+    /// served domain of its service.
+    pub fn overridden(
+        &self,
+        fields: &BTreeMap<String, Vec<String>>,
+        config: &Config,
+        host: &str,
+    ) -> impl Iterator<Item = OverriddenSetting> + use<> {
+        use OverriddenSetting::{Archive, Invitations, NoArchive, Occupants};
+        let (room, modules) = (&self.0.config, &config.modules);
+        let ignores_switch = !room.members_only && modules.muc.inviters != RoomInviters::Configured;
+        let is_enforced = modules.mam.enabled && config.enforces_archive(host);
+        let is_capped = room.max_occupants > Some(modules.muc.occupants);
+        [
+            (
+                Invitations,
+                "allowinvites",
+                !room.members_invite && ignores_switch,
+            ),
+            (NoArchive, "enablearchiving", !room.archived && is_enforced),
+            (
+                Archive,
+                "enablearchiving",
+                room.archived && !modules.mam.enabled,
+            ),
+            (Occupants, "maxusers", is_capped),
+        ]
+        .map(|(setting, name, applies)| {
+            (applies && fields.contains_key(&var(name))).then_some(setting)
+        })
+        .into_iter()
+        .flatten()
     }
 
     /// Sets the subject. Without a usable nick, it comes from the room itself.

@@ -1,5 +1,5 @@
-//! Registration with a data form (XEP-0077 section 4, XEP-0004): the same two fields, for clients
-//! that prefer a form.
+//! Registration with a data form (XEP-0077 section 4, XEP-0004): the same fields and an optional
+//! display name, for clients that prefer a form.
 
 use xmpp_core::{Element, StanzaError, ns};
 
@@ -19,6 +19,7 @@ pub fn empty(instructions: &str) -> Element {
         .child(field("FORM_TYPE", "hidden").child(form_type))
         .child(required("username", "text-single", "User name"))
         .child(required("password", "text-private", "Password"))
+        .child(field("nick", "text-single").attr("label", "Display name"))
 }
 
 /// Parses a submitted form for a registration or a password change.

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use meerkat_base::task::Task;
 use meerkat_router::hooks::{IqResult, Registrant};
 use meerkat_router::{Router, stanza_error};
+use meerkat_services::display_name::DisplayName;
 use meerkat_services::invites::{Invites, is_from_operator};
 use meerkat_services::spam::new_accounts::NewAccount;
 use meerkat_storage::invites::Invite;
@@ -46,6 +47,7 @@ impl Register {
         &self,
         jid: &BareJid,
         password: &str,
+        name: Option<DisplayName>,
         (token, invite): &(String, Invite),
         address: IpAddr,
         router: &Arc<Router>,
@@ -100,6 +102,8 @@ impl Register {
                 let why = "failed to add the account to its group; ask for a new invitation";
                 return Err(StanzaError::not_allowed().with_text(why));
             }
+            // The inviter's client fetches the name when it learns of the contact.
+            super::name::store(name.as_ref(), &own, &router).await;
             if let Some(inviter) = invite.inviter.as_ref().filter(|_| invite.subscribes)
                 && router.reaches(&inviter.jid(), &own.jid(), None)
             {

@@ -4,6 +4,7 @@
 mod captcha;
 mod form;
 mod invited;
+mod name;
 mod reset;
 
 use std::net::IpAddr;
@@ -24,7 +25,7 @@ use meerkat_router::hooks::{
 use meerkat_router::session::Delivery;
 use meerkat_router::{Router, retry_later_error, stanza_error};
 use meerkat_services::access::Access;
-use meerkat_services::accounts::{AccountError, AccountManager};
+use meerkat_services::accounts::{AccountError, AccountManager, names};
 use meerkat_services::groups::Groups;
 use meerkat_services::invites::Invites;
 use meerkat_services::spam::new_accounts::NewAccount;
@@ -174,23 +175,23 @@ impl Register {
         if let Some((token, _)) = invitation.filter(|(_, invite)| invite.resets.is_some()) {
             return self.reset_password(&jid, &password, token, router).await;
         }
-        if !invitation.is_some_and(|(_, invite)| invite.reserves(&jid))
-            && self
-                .invites
-                .is_reserved(&jid)
-                .await
-                .map_err(|error| stanza_error(&error))?
-        {
-            return Err(StanzaError::conflict());
+        if !invitation.is_some_and(|(_, invite)| invite.reserves(&jid)) {
+            names::check_patterns(&self.live.load(), &jid)?;
+            let is_reserved = self.invites.is_reserved(&jid).await;
+            if is_reserved.map_err(|error| stanza_error(&error))? {
+                return Err(StanzaError::conflict());
+            }
         }
+        let (name, address) = (name::read(&registrant.query)?, registrant.address);
         match invitation {
             Some(invitation) => {
-                self.create_invited(&jid, &password, invitation, registrant.address, router)
+                self.create_invited(&jid, &password, name, invitation, address, router)
                     .await?
             }
             None => {
-                self.create_rate_limited(&jid, &password, registrant.address, router)
-                    .await?
+                self.create_rate_limited(&jid, &password, address, router)
+                    .await?;
+                name::store(name.as_ref(), &jid, router).await;
             }
         }
         tracing::info!(%jid, address = %registrant.address, "registered in band");

@@ -60,7 +60,8 @@ async fn unauthenticated_client_can_register() {
          <instructions>Choose a user name and a password.</instructions>\
          <field type='hidden' var='FORM_TYPE'><value>jabber:iq:register</value></field>\
          <field type='text-single' var='username' label='User name'><required/></field>\
-         <field type='text-private' var='password' label='Password'><required/></field></x></query></iq>"
+         <field type='text-private' var='password' label='Password'><required/></field>\
+         <field type='text-single' var='nick' label='Display name'/></x></query></iq>"
     );
     assert_eq!(
         set(&server, ADDRESS, &wanted("Romeo", "wherefore")).await,

@@ -4,15 +4,16 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use rustls::server::{Acceptor, ClientHello};
-use rustls::{ProtocolVersion, ServerConnection};
+use rustls::{ProtocolVersion, ServerConfig, ServerConnection};
+use tokio::io::AsyncBufReadExt;
 use tokio::net::TcpStream;
 use tokio::time::timeout;
-use tokio_rustls::LazyConfigAcceptor;
 use tokio_rustls::server::TlsStream;
+use tokio_rustls::{LazyConfigAcceptor, StartHandshake};
 use xmpp_core::sasl::TlsInfo;
 
 use super::certificate::Certificate;
-use super::selection::Identity;
+use super::selection::{ALPN_CLIENT, ALPN_HTTP, Identity};
 use super::{AcceptError, ClientCertificate, ClientRejection, ClientTrust, Tls};
 
 /// RFC 9266 section 2.
@@ -33,13 +34,79 @@ pub struct Accepted {
     pub certificate: Option<Result<ClientCertificate, ClientRejection>>,
 }
 
+/// A protocol of a port that XMPP clients share with HTTPS.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ApplicationProtocol {
+    /// A client stream (XEP-0368).
+    XmppClient,
+    /// HTTP.
+    Http,
+}
+
+/// A connection whose handshake has not begun, or has advanced as far as [`Tls::identify`] needed.
+pub struct PendingHandshake(Stage);
+
+enum Stage {
+    New(TcpStream),
+    /// The ClientHello has been read, but not answered.
+    Hello(Box<StartHandshake<TcpStream>>),
+    Complete(Box<Secured>),
+}
+
+/// The result of a handshake.
+struct Secured {
+    stream: TlsStream<TcpStream>,
+    info: TlsInfo,
+    sni: Option<String>,
+}
+
+impl From<TcpStream> for PendingHandshake {
+    fn from(socket: TcpStream) -> PendingHandshake {
+        PendingHandshake(Stage::New(socket))
+    }
+}
+
 impl Tls {
+    /// Determines the protocol of a connection, within the timeout `within`. Continue with
+    /// [`Tls::accept`] or [`Tls::accept_https`].
+    ///
+    /// ALPN is optional (XEP-0368 section 3). Without it, the handshake is completed as for an XMPP
+    /// client, and the first byte decides. Browsers always use ALPN, so `clients` does not make them
+    /// ask for a certificate.
+    pub async fn identify(
+        &self,
+        socket: TcpStream,
+        clients: Option<&ClientTrust>,
+        within: Duration,
+    ) -> Result<(ApplicationProtocol, PendingHandshake), AcceptError> {
+        let identify = async {
+            let start = Box::new(LazyConfigAcceptor::new(Acceptor::default(), socket).await?);
+            let offered = offered_protocol(&start.client_hello());
+            let hello = PendingHandshake(Stage::Hello(start));
+            if let Some(protocol) = offered {
+                return Ok((protocol, hello));
+            }
+            let config = |identity: &Identity| self.client_config(identity, true, clients);
+            let mut secured = Box::new(self.complete(hello, None, config).await?);
+            // A request begins with its method, and XML with `<`, white space or a byte order mark.
+            let protocol = match secured.stream.fill_buf().await?.first() {
+                None => return Err(AcceptError::Closed),
+                Some(byte) if byte.is_ascii_alphabetic() => ApplicationProtocol::Http,
+                Some(_) => ApplicationProtocol::XmppClient,
+            };
+            Ok((protocol, PendingHandshake(Stage::Complete(secured))))
+        };
+        timeout(within, Box::pin(identify))
+            .await
+            .unwrap_or(Err(AcceptError::TimedOut))
+    }
+
     /// Performs the handshake with an XMPP client, with the timeout `within`. `to` is the domain of
     /// the stream before STARTTLS. `direct` selects direct TLS. With `clients`, it requests a
     /// certificate from these CAs.
     pub async fn accept(
         &self,
-        socket: TcpStream,
+        socket: impl Into<PendingHandshake>,
         to: Option<&str>,
         direct: bool,
         clients: Option<&ClientTrust>,
@@ -49,7 +116,7 @@ impl Tls {
         // lifetime.
         match timeout(
             within,
-            Box::pin(self.handshake(socket, to, direct, clients)),
+            Box::pin(self.handshake(socket.into(), to, direct, clients)),
         )
         .await
         {
@@ -61,15 +128,15 @@ impl Tls {
     /// Performs the handshake with an HTTPS client, using the same certificates.
     pub async fn accept_https(
         &self,
-        socket: TcpStream,
+        socket: impl Into<PendingHandshake>,
         within: Duration,
     ) -> Result<(TlsStream<TcpStream>, TlsInfo), AcceptError> {
+        let pending = socket.into();
         let run_handshake = async {
-            let start = LazyConfigAcceptor::new(Acceptor::default(), socket).await?;
-            let (_, identity) = self.identity(&start.client_hello(), None);
-            let stream = start.into_stream(identity.https.clone()).await?;
-            let info = info(stream.get_ref().1, &identity)?;
-            Ok((stream, info))
+            let secured = self
+                .complete(pending, None, |identity| identity.https.clone())
+                .await?;
+            Ok((secured.stream, secured.info))
         };
         timeout(within, Box::pin(run_handshake))
             .await
@@ -106,25 +173,14 @@ impl Tls {
 
     async fn handshake(
         &self,
-        socket: TcpStream,
+        pending: PendingHandshake,
         to: Option<&str>,
         direct: bool,
         clients: Option<&ClientTrust>,
     ) -> Result<Accepted, AcceptError> {
-        let start = LazyConfigAcceptor::new(Acceptor::default(), socket).await?;
-        let (sni, identity) = self.identity(&start.client_hello(), to);
-        let config = if direct {
-            &identity.direct
-        } else {
-            &identity.starttls
-        };
-        let config = match clients {
-            Some(trust) => Arc::new(self.builder.requesting_certificate(config, trust)),
-            None => config.clone(),
-        };
-        let (socket, connection) = start.into_stream(config).await?.into_inner();
-
-        let info = info(&connection, &identity)?;
+        let config = |identity: &Identity| self.client_config(identity, direct, clients);
+        let Secured { stream, info, sni } = self.complete(pending, to, config).await?;
+        let (socket, connection) = stream.into_inner();
         Ok(Accepted {
             certificate: clients.map(|_| ClientCertificate::new(connection.peer_certificates())),
             socket,
@@ -133,6 +189,52 @@ impl Tls {
             sni,
         })
     }
+
+    /// Performs what remains of a handshake. `config` selects among the identity's configurations.
+    async fn complete(
+        &self,
+        pending: PendingHandshake,
+        to: Option<&str>,
+        config: impl FnOnce(&Identity) -> Arc<ServerConfig>,
+    ) -> Result<Secured, AcceptError> {
+        let start = match pending.0 {
+            Stage::New(socket) => LazyConfigAcceptor::new(Acceptor::default(), socket).await?,
+            Stage::Hello(start) => *start,
+            Stage::Complete(secured) => return Ok(*secured),
+        };
+        let (sni, identity) = self.identity(&start.client_hello(), to);
+        let stream = start.into_stream(config(&identity)).await?;
+        let info = info(stream.get_ref().1, &identity)?;
+        Ok(Secured { stream, info, sni })
+    }
+
+    fn client_config(
+        &self,
+        identity: &Identity,
+        direct: bool,
+        clients: Option<&ClientTrust>,
+    ) -> Arc<ServerConfig> {
+        let config = if direct {
+            &identity.direct
+        } else {
+            &identity.starttls
+        };
+        match clients {
+            Some(trust) => Arc::new(self.builder.requesting_certificate(config, trust)),
+            None => config.clone(),
+        }
+    }
+}
+
+/// Returns the first protocol of the client's list that is served, or `None` without ALPN. A list
+/// of only other protocols is left to the HTTPS handshake, which rejects it with the proper alert.
+fn offered_protocol(hello: &ClientHello<'_>) -> Option<ApplicationProtocol> {
+    let first = (hello.alpn()?).find(|name| [ALPN_CLIENT, ALPN_HTTP].contains(name));
+    Some(if first == Some(ALPN_CLIENT) {
+        ApplicationProtocol::XmppClient
+    } else {
+        ApplicationProtocol::Http
+    })
 }
 
 fn info(connection: &ServerConnection, identity: &Identity) -> Result<TlsInfo, AcceptError> {

@@ -36,7 +36,7 @@ use parking_lot::Mutex;
 use tokio::sync::Notify;
 use tokio::time::Instant;
 
-pub use accept::Accepted;
+pub use accept::{Accepted, ApplicationProtocol, PendingHandshake};
 pub use any_certificate::AnyCertificate;
 pub use bridge::Bridge;
 pub use certificate::server_end_point;

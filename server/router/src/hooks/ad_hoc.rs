@@ -27,6 +27,8 @@ pub struct CommandInfo {
     pub name: &'static str,
     /// Whether the requester may execute the command. If not, it is hidden from disco.
     pub is_allowed: bool,
+    /// Whether the command is listed before those that are not, of all modules.
+    pub is_common: bool,
 }
 
 /// A set of ad-hoc commands.
@@ -77,8 +79,11 @@ pub fn disco(all: &[&dyn Commands], iq: &Iq<'_>) -> Option<Element> {
             }],
             &[ns::COMMANDS, ns::DATA_FORMS],
         ),
-        _ => Element::new("query", ns::DISCO_ITEMS)
-            .children(allowed.filter(|_| node == ns::COMMANDS).map(item)),
+        _ => {
+            let mut listed: Vec<_> = allowed.filter(|_| node == ns::COMMANDS).collect();
+            listed.sort_by_key(|command| !command.is_common);
+            Element::new("query", ns::DISCO_ITEMS).children(listed.into_iter().map(item))
+        }
     };
     Some(answer.attr("node", node))
 }

@@ -1,5 +1,6 @@
-//! Names that a user cannot choose: those of administrators, reserved ones, and those of recently
-//! deleted accounts. An operator can still assign them.
+//! Names that a user cannot choose: those of administrators, reserved ones, those of recently
+//! deleted accounts, and those that the configured patterns exclude. An operator can still assign
+//! them.
 //!
 //! A deleted name leaves a *tombstone*: an item with a hash of the JID as its key, and the time of
 //! the deletion as its value.
@@ -10,7 +11,7 @@ use meerkat_router::Router;
 use meerkat_router::shared::Table;
 use meerkat_storage::{Capability, StoreError};
 use sha2::{Digest, Sha256};
-use xmpp_core::BareJid;
+use xmpp_core::{BareJid, StanzaError};
 
 static TOMBSTONES: Table<Millis> =
     Table::new("names", "deleted name").requires(Capability::DeletedNames);
@@ -37,6 +38,17 @@ pub(crate) async fn is_withheld(
     }
     let deleted = TOMBSTONES.read(router.store(), &key_of(jid)).await?;
     Ok(deleted.is_some_and(|deleted| is_kept(deleted, config, router.now())))
+}
+
+/// Checks a name that a user has chosen against `modules.register.name_patterns`. Unlike a withheld
+/// name, it reveals no account, so the error can give the reason.
+pub fn check_patterns(config: &Config, jid: &BareJid) -> Result<(), StanzaError> {
+    let patterns = &config.modules.register.name_patterns;
+    if patterns.allows(jid.local().unwrap_or_default()) {
+        return Ok(());
+    }
+    let why = "this server does not allow that username; choose another one";
+    Err(StanzaError::not_acceptable().with_text(why))
 }
 
 /// Stores the tombstone of an account that is about to be deleted, if the configuration keeps them.

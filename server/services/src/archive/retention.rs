@@ -1,8 +1,9 @@
-//! Archive retention. Once a day, messages older than `modules.mam.retention_days` are deleted in
-//! batches. One node does this for all nodes that share a store.
+//! Archive retention. Once a day, messages older than `modules.mam.retention_days`, or in rooms
+//! `modules.muc.retention_days`, are deleted in batches. One node does this for all nodes that share
+//! a store.
 
 use meerkat_base::time::{DAY, Millis};
-use meerkat_config::Config;
+use meerkat_config::{Config, Limit};
 use meerkat_storage::archive::{MaintenanceReport, RetentionPolicy};
 use meerkat_storage::jobs::expired_owners::ExpiredOwners;
 use meerkat_storage::jobs::lease::JobLease;
@@ -24,9 +25,10 @@ pub async fn expire_archives(
 ) -> Result<u64, StoreError> {
     let store = job_lease.store.clone();
     let partition_days = store.oldest_partition_days().await?;
-    let longest = longest(config);
-    let cutoff = |(host, domain): (&str, String)| {
-        let days = config.retention_days(host).at_most()?;
+    let domains = domains(config);
+    let longest = longest(&domains);
+    let cutoff = |(domain, retention): (String, Limit)| {
+        let days = retention.at_most()?;
         let delay = partition_days
             .filter(|_| Some(days) == longest)
             .map_or(0, |length| days_left_to_partitions(days, length));
@@ -35,7 +37,7 @@ pub async fn expire_archives(
             now.saturating_sub((days + delay).saturating_mul(DAY)),
         ))
     };
-    let domains = domains(config).into_iter().filter_map(cutoff).collect();
+    let domains = domains.into_iter().filter_map(cutoff).collect();
     let mut owners = ExpiredOwners::resume(job_lease, STEP, EntryKind::Archived, domains);
     let mut dropped = 0;
     while let Some((owner, before)) = owners.next(job_lease).await? {
@@ -82,12 +84,13 @@ pub async fn maintain_partitions(
     let Some(lease) = job_lease.acquire().await? else {
         return Ok(MaintenanceReport::default());
     };
-    let before = longest(config).map(|days| now.saturating_sub(days.saturating_mul(DAY)));
+    let domains = domains(config);
+    let before = longest(&domains).map(|days| now.saturating_sub(days.saturating_mul(DAY)));
     // The internal accounts of routes have no archive, so they must not prevent dropping a
     // partition.
-    let domains = domains(config)
+    let domains = domains
         .into_iter()
-        .map(|(_, domain)| domain)
+        .map(|(domain, _)| domain)
         .chain([cluster::RESERVED_DOMAIN.to_owned()])
         .collect();
     job_lease
@@ -96,31 +99,21 @@ pub async fn maintain_partitions(
         .await
 }
 
-/// Returns the account and room domains, each paired as `(host, domain)` with the served domain
-/// whose retention applies.
-fn domains(config: &Config) -> Vec<(&str, String)> {
-    let of = |host| {
-        std::iter::once(str::to_owned(host))
-            .chain(config.room_domains(host))
-            .map(move |domain| (host, domain))
-    };
-    config
-        .general
-        .hosts
-        .iter()
-        .map(|host| host.as_str())
-        .flat_map(of)
-        .collect()
+/// Returns the account and room domains, each with its retention in days.
+fn domains(config: &Config) -> Vec<(String, Limit)> {
+    let mut domains = Vec::new();
+    for host in config.general.hosts.iter().map(|host| host.as_str()) {
+        domains.push((host.to_owned(), config.retention_days(host)));
+        let of_rooms = |domain| (domain, config.room_retention_days(host));
+        domains.extend(config.room_domains(host).into_iter().map(of_rooms));
+    }
+    domains
 }
 
 /// Returns the longest retention of any domain in days, or `None` if one keeps messages
-/// indefinitely.
-fn longest(config: &Config) -> Option<u64> {
-    let days = config
-        .general
-        .hosts
-        .iter()
-        .map(|host| config.retention_days(host.as_str()).at_most());
+/// indefinitely. Partitions and cold files mix accounts and rooms, so only this one can drop them.
+fn longest(domains: &[(String, Limit)]) -> Option<u64> {
+    let days = domains.iter().map(|(_, retention)| retention.at_most());
     days.collect::<Option<Vec<u64>>>()?.into_iter().max()
 }
 
@@ -220,11 +213,14 @@ mod tests {
     fn partitions_follow_the_longest_retention() {
         let text = "general.hosts = ['a.example', 'b.example']
             modules.mam.retention_days = 400
-            [[domain]]\nname = 'b.example'\nmodules.mam.retention_days = ";
-        for (days, expected) in [("10", Some(400)), ("500", Some(500)), ("'none'", None)] {
-            let text = format!("{text}{days}");
-            let config = meerkat_config::parse(&text, std::path::Path::new("test"), &[]);
-            assert_eq!(longest(&config.expect("a configuration")), expected);
+            [[domain]]\nname = 'b.example'";
+        for module in ["mam", "muc"] {
+            for (days, expected) in [("10", Some(400)), ("500", Some(500)), ("'none'", None)] {
+                let text = format!("{text}\nmodules.{module}.retention_days = {days}");
+                let config = meerkat_config::parse(&text, std::path::Path::new("test"), &[]);
+                let domains = domains(&config.expect("a configuration"));
+                assert_eq!(longest(&domains), expected, "{module}");
+            }
         }
     }
 

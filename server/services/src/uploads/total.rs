@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use futures_util::future::try_join_all;
+use meerkat_base::size;
 use meerkat_storage::{StoreError, UploadedFile};
 use tokio::time::Instant;
 
@@ -10,6 +11,7 @@ use super::{SlotError, Uploads};
 
 /// The interval at which the total is read, which scans the table of files.
 const READ_EVERY: Duration = Duration::from_secs(60);
+const WARN_EVERY: Duration = Duration::from_secs(3_600);
 const LOOKUPS_AT_ONCE: usize = 32;
 
 /// This node's estimate of the total. It lacks what other nodes have granted since the last read.
@@ -21,6 +23,8 @@ pub(super) struct TotalEstimate {
     bytes: u64,
     /// This node's slots that were not stored at that time, by name.
     slots: Vec<String>,
+    /// The time at which a refusal was last logged.
+    warned: Option<Instant>,
 }
 
 impl Uploads {
@@ -36,12 +40,22 @@ impl Uploads {
         };
         let mut total = self.total.lock().await;
         if total.read.is_none_or(|read| read.elapsed() >= READ_EVERY) {
-            *total = self
-                .read_total(&total.slots)
-                .await
-                .map_err(SlotError::Store)?;
+            let read = self.read_total(&total.slots).await;
+            *total = TotalEstimate {
+                warned: total.warned,
+                ..read.map_err(SlotError::Store)?
+            };
         }
         if total.bytes.saturating_add(file.size) > limit {
+            if total.warned.is_none_or(|it| it.elapsed() >= WARN_EVERY) {
+                total.warned = Some(Instant::now());
+                tracing::warn!(
+                    used = size::format(total.bytes),
+                    file = size::format(file.size),
+                    limit = size::format(limit),
+                    "refused an upload: modules.upload.total_bytes is reached"
+                );
+            }
             return Err(SlotError::Total);
         }
         // Counted before the write, so that the lock need not wait for it.

@@ -141,10 +141,11 @@ fn config(data: Field) -> Result<FormFields, RowError> {
         );
     }
     for (key, name) in SWITCHES {
-        set(
-            name,
-            &switch(data.get(key).is_true() && !data.get(key).is("")),
-        );
+        let is_on = data.get(key).is_true() && !data.get(key).is("");
+        // In Prosody, this switch forbids nothing in a room that is not members-only.
+        if is_on || name != "allowinvites" || data.get("members_only").is_true() {
+            set(name, &switch(is_on));
+        }
     }
     set("publicroom", &switch(!data.get("hidden").is_true()));
     if let Value::Boolean(is_on) = data.get("archiving").value {

@@ -3,6 +3,7 @@
 //! Meerkat's own code logs at the configured level. Libraries log only warnings and errors unless a
 //! filter names them, because some of them log payloads at lower levels.
 
+mod addresses;
 mod filter;
 mod former_targets;
 pub mod recent;
@@ -17,6 +18,7 @@ use tracing_subscriber::registry::Registry;
 use tracing_subscriber::util::SubscriberInitExt;
 use tracing_subscriber::{Layer, reload};
 
+use addresses::{AddressPolicy, RedactedOutput};
 pub use filter::TargetFilter;
 
 /// The handle that changes log levels at run time. It is shared by reference.
@@ -24,6 +26,7 @@ pub use filter::TargetFilter;
 pub struct Logging {
     handle: reload::Handle<TargetFilter, Registry>,
     levels: Mutex<LogLevels>,
+    addresses: AddressPolicy,
 }
 
 #[derive(Debug, Clone)]
@@ -58,8 +61,10 @@ impl Logging {
         self.change(|chosen| chosen.level = level);
     }
 
-    /// Applies the level and the filters of a reloaded configuration.
+    /// Applies the level, the filters and `log_addresses` of a reloaded configuration.
     pub fn apply(&self, general: &General) {
+        self.addresses.set(general.log_addresses);
+        recent::redact_kept(&self.addresses);
         self.change(|chosen| {
             chosen.level = general.log_level;
             chosen.filters = general.log_filters.clone();
@@ -93,6 +98,12 @@ where
         filters: general.log_filters.clone(),
     };
     let (targets, handle) = reload::Layer::new(chosen.targets());
+    let addresses = AddressPolicy::default();
+    addresses.set(general.log_addresses);
+    let writer = RedactedOutput {
+        output: writer,
+        policy: addresses.clone(),
+    };
     let lines = fmt::layer().with_writer(writer).with_ansi(colours);
     let lines = match general.log_format {
         LogFormat::Text => lines.boxed(),
@@ -101,12 +112,13 @@ where
     let subscriber = Registry::default()
         .with(targets)
         .with(lines)
-        .with(recent::RecentLines);
+        .with(recent::RecentLines(addresses.clone()));
     (
         subscriber,
         Logging {
             handle,
             levels: Mutex::new(chosen),
+            addresses,
         },
     )
 }

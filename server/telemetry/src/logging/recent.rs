@@ -15,6 +15,7 @@ use tracing::{Event, Level, Subscriber};
 use tracing_subscriber::Layer;
 use tracing_subscriber::layer::Context;
 
+use super::addresses::{self, AddressPolicy};
 use super::filter::OWN;
 
 /// The target of audit records. They have their own log, and a backend's sends would displace all
@@ -22,6 +23,8 @@ use super::filter::OWN;
 pub const AUDIT_TARGET: &str = "server::admin::audit::record";
 const LINES_PER_SEVERITY: usize = 1_000;
 const LINE_MAX_BYTES: usize = 1_024;
+/// The last character of a line that was too long.
+const TRUNCATED: char = '…';
 
 /// One queue for each [`Severity`], so that routine lines do not displace errors. It is global, as
 /// the subscriber is.
@@ -78,8 +81,32 @@ pub fn read(query: &LogQuery) -> Vec<LogLine> {
         .collect()
 }
 
+/// Removes the addresses that the policy hides from the lines that were kept before it applied.
+pub(super) fn redact_kept(policy: &AddressPolicy) {
+    for line in LINES.lock().iter_mut().flatten() {
+        if policy.hides_in(&line.target) {
+            Arc::make_mut(line).redact();
+        }
+    }
+}
+
+impl LogLine {
+    fn redact(&mut self) {
+        let truncated = self.message.strip_suffix(TRUNCATED);
+        let redacted = addresses::redact(truncated.unwrap_or(&self.message).as_bytes());
+        let mut message = String::from_utf8_lossy(&redacted).into_owned();
+        if truncated.is_some() {
+            // The truncation may have left the start of an address.
+            message.truncate(message.trim_end_matches(addresses::is_address_char).len());
+            message.push(TRUNCATED);
+        }
+        self.message = message;
+    }
+}
+
 /// The layer that keeps the lines.
-pub(super) struct RecentLines;
+#[derive(Default)]
+pub(super) struct RecentLines(pub(super) AddressPolicy);
 
 impl<S: Subscriber> Layer<S> for RecentLines {
     fn on_event(&self, event: &Event<'_>, _: Context<'_, S>) {
@@ -96,17 +123,20 @@ impl<S: Subscriber> Layer<S> for RecentLines {
         }
         let mut message = LineWriter::default();
         event.record(&mut message);
-        let line = Arc::new(LogLine {
+        let mut line = LogLine {
             time: Clock::System.now(),
             severity,
             target: target.to_owned(),
             message: message.text,
-        });
+        };
+        if self.0.hides_in(target) {
+            line.redact();
+        }
         let queue = &mut LINES.lock()[severity as usize];
         if queue.len() == LINES_PER_SEVERITY {
             queue.pop_front();
         }
-        queue.push_back(line);
+        queue.push_back(Arc::new(line));
     }
 }
 
@@ -133,7 +163,7 @@ impl Write for LineWriter {
             let end = text.floor_char_boundary(LINE_MAX_BYTES - self.text.len());
             self.text.push_str(&text[..end]);
             self.is_full = end < text.len();
-            self.text.extend(self.is_full.then_some('…'));
+            self.text.extend(self.is_full.then_some(TRUNCATED));
         }
         Ok(())
     }
@@ -148,7 +178,7 @@ mod tests {
 
     #[test]
     fn the_buffer_is_bounded_and_keeps_only_safe_lines() {
-        tracing::subscriber::with_default(Registry::default().with(RecentLines), || {
+        tracing::subscriber::with_default(Registry::default().with(RecentLines::default()), || {
             tracing::error!(detail = "é".repeat(LINE_MAX_BYTES), "sample");
             for number in 0..=LINES_PER_SEVERITY {
                 tracing::warn!(number, "sample");

@@ -48,6 +48,7 @@ impl Collector for Metrics {
         self.store(&mut page)?;
         self.wal(&mut page)?;
         self.cold_archive(&mut page)?;
+        self.backups.write_metrics(&mut page)?;
         self.events.write_metrics(&mut page)?;
         self.cluster.write_metrics(&mut page)?;
         self.replica.write_metrics(&mut page)?;

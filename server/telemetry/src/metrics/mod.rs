@@ -17,6 +17,7 @@ use xmpp_core::{Condition, Kind, StreamCondition, StreamError};
 
 use crate::archive::ArchiveMetrics;
 use crate::backends::BackendMetrics;
+use crate::backups::BackupMetrics;
 use crate::blobs::BlobMetrics;
 use crate::cluster::ClusterMetrics;
 use crate::events::EventMetrics;
@@ -96,6 +97,8 @@ pub struct Metrics {
     pub cold_bytes: Gauge,
     /// The number of messages in the cold archive.
     pub cold_messages: Gauge,
+    /// Metrics of backups.
+    pub backups: BackupMetrics,
     /// Metrics of the event stream.
     pub events: Arc<EventMetrics>,
     /// Metrics of the cluster.
@@ -168,6 +171,7 @@ impl Default for Metrics {
             cold_files: Gauge::default(),
             cold_bytes: Gauge::default(),
             cold_messages: Gauge::default(),
+            backups: BackupMetrics::default(),
             events: Arc::default(),
             cluster: ClusterMetrics::default(),
             replica: ReplicaMetrics::default(),

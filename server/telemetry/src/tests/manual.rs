@@ -47,6 +47,7 @@ const HEADINGS: [(&str, &[&str]); 15] = [
             "meerkat_plugin_",
             "meerkat_cache_",
             "meerkat_cold_",
+            "meerkat_backup_",
             "meerkat_database_",
         ],
     ),

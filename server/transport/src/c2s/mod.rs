@@ -34,20 +34,21 @@ use meerkat_base::memory_pressure::MemoryPressure;
 use meerkat_base::time::Millis;
 use meerkat_config::{ClientCertificates, Config, TlsMode};
 use meerkat_net::socket::{Socket, memory};
-use meerkat_net::tls::{AcceptError, ClientCertificate, ClientTrust, Tls};
+use meerkat_net::tls::{AcceptError, ClientCertificate, ClientTrust, PendingHandshake, Tls};
 use meerkat_router::Router;
 use meerkat_services::access::Access;
 use meerkat_services::accounts::AccountManager;
 use meerkat_services::accounts::hashing::HashingPool;
 use meerkat_services::devices::Devices;
 use meerkat_services::invites::Invites;
+use meerkat_services::self_service::SelfService;
 use meerkat_telemetry::limit::LimitKind;
 use meerkat_telemetry::metrics::Metrics;
 use tokio::sync::watch;
 use tokio::time::Instant;
 use xmpp_core::sasl::TlsInfo;
 
-use crate::admission::Admission;
+use crate::admission::{Admission, Permit};
 use crate::listener::AcceptedConnection;
 use crate::overload::refuse_login;
 use negotiation::Negotiator;
@@ -75,6 +76,8 @@ pub struct C2s {
     pub devices: Arc<Devices>,
     /// Open invitations, which determine whether registration is offered.
     pub invites: Arc<Invites>,
+    /// The changes that users make on the account page.
+    pub self_service: Arc<SelfService>,
     bosh: bosh::BoshSessions,
     known_clients: KnownClients,
     /// The settings for streams and sessions, derived from the configuration.
@@ -96,6 +99,8 @@ pub struct AccountServices {
     pub devices: Arc<Devices>,
     /// Validates invitations.
     pub invites: Arc<Invites>,
+    /// Changes accounts for their users.
+    pub self_service: Arc<SelfService>,
 }
 
 impl C2s {
@@ -116,6 +121,7 @@ impl C2s {
             access,
             devices,
             invites,
+            self_service,
         } = accounts;
         let passwords = directory.passwords.clone();
         let c2s = Arc::new(C2s {
@@ -127,6 +133,7 @@ impl C2s {
             access,
             devices,
             invites,
+            self_service,
             bosh: Default::default(),
             known_clients: KnownClients::default(),
             settings,
@@ -155,47 +162,76 @@ impl C2s {
     ) -> Fut<'static, ()> {
         Box::pin(async move {
             self.router.metrics().connections_accepted.add(1);
-            let settings = self.settings.load_full();
-            let until = settings.unauthenticated_until();
+            let until = self.unauthenticated_until();
             let Some((stream, peer, permit)) =
                 arrival.admit(&self.admission, self.router.metrics()).await
             else {
                 return;
             };
-            let (socket, tls, presented) = match mode {
-                TlsMode::Direct => {
-                    let trust = self.client_trust(certificates);
-                    let handshake = tokio::select! {
-                        biased;
-                        handshake = self.tls.accept(stream, None, true, trust, until - Instant::now()) => handshake,
-                        () = self.memory_pressure().until_login_is_cut_off() => {
-                            return drop(refuse_login(self.metrics()));
-                        }
-                    };
-                    match handshake {
-                        Ok(accepted) => (
-                            Socket::tls(accepted.socket, accepted.connection),
-                            Some(accepted.info),
-                            accepted.certificate,
-                        ),
-                        Err(AcceptError::TimedOut) => {
-                            return self.refuse(peer, LimitKind::UnauthenticatedSeconds);
-                        }
-                        Err(error) => {
-                            return tracing::debug!(%peer, %error, "the TLS handshake failed");
-                        }
-                    }
-                }
-                TlsMode::Starttls | TlsMode::StarttlsOptional | TlsMode::None => {
-                    (Socket::Plain(stream), None, None)
-                }
-            };
-            Negotiator::new(self, settings, socket, tls, peer, mode, Some(permit))
+            if mode == TlsMode::Direct {
+                return self
+                    .serve_direct_tls(stream.into(), peer, permit, until, certificates, rate)
+                    .await;
+            }
+            let (settings, socket) = (self.settings.load_full(), Socket::Plain(stream));
+            Negotiator::new(self, settings, socket, None, peer, mode, Some(permit))
                 .with_rate(rate)
-                .with_certificates(certificates, presented)
+                .with_certificates(certificates, None)
                 .run(until)
                 .await;
         })
+    }
+
+    /// Serves an admitted connection that begins with a TLS handshake. It must log in by `until`.
+    pub(crate) async fn serve_direct_tls(
+        self: Arc<Self>,
+        handshake: PendingHandshake,
+        peer: SocketAddr,
+        permit: Permit,
+        until: Instant,
+        certificates: ClientCertificates,
+        rate: ListenerRate,
+    ) {
+        let (socket, tls, presented) = {
+            let trust = self.client_trust(certificates);
+            let handshake = tokio::select! {
+                biased;
+                handshake = self.tls.accept(handshake, None, true, trust, until - Instant::now()) => handshake,
+                () = self.memory_pressure().until_login_is_cut_off() => {
+                    return drop(refuse_login(self.metrics()));
+                }
+            };
+            match handshake {
+                Ok(accepted) => (
+                    Socket::tls(accepted.socket, accepted.connection),
+                    Some(accepted.info),
+                    accepted.certificate,
+                ),
+                Err(AcceptError::TimedOut) => {
+                    return self.refuse(peer, LimitKind::UnauthenticatedSeconds);
+                }
+                Err(error) => return tracing::debug!(%peer, %error, "the TLS handshake failed"),
+            }
+        };
+        let settings = self.settings.load_full();
+        Negotiator::new(
+            self,
+            settings,
+            socket,
+            tls,
+            peer,
+            TlsMode::Direct,
+            Some(permit),
+        )
+        .with_rate(rate)
+        .with_certificates(certificates, presented)
+        .run(until)
+        .await;
+    }
+
+    /// Returns the time by which a connection that begins now must have logged in.
+    pub(crate) fn unauthenticated_until(&self) -> Instant {
+        self.settings.load().unauthenticated_until()
     }
 
     /// Returns how close the process is to its memory budget.
@@ -218,11 +254,11 @@ impl C2s {
 
     /// Returns the CAs from which a listener requests a certificate. Others must not ask, because
     /// apps would show a dialog.
-    fn client_trust(&self, policy: ClientCertificates) -> Option<&ClientTrust> {
+    pub(crate) fn client_trust(&self, policy: ClientCertificates) -> Option<&ClientTrust> {
         (policy != ClientCertificates::Off).then_some(&self.access.certificates.trust)
     }
 
-    fn refuse(&self, peer: SocketAddr, limit: LimitKind) {
+    pub(crate) fn refuse(&self, peer: SocketAddr, limit: LimitKind) {
         self.router.metrics().limit_reached(limit);
         tracing::debug!(%peer, ?limit, "a connection was refused");
     }

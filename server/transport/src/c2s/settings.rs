@@ -35,6 +35,14 @@ pub struct ListenerRate {
 }
 
 impl ListenerRate {
+    /// Returns the rate that a client listener sets.
+    pub fn of(listener: &meerkat_config::C2sListener) -> ListenerRate {
+        ListenerRate {
+            bytes_per_second: listener.bytes_per_second,
+            burst_bytes: listener.burst_bytes,
+        }
+    }
+
     /// Returns the rate limit of a session on this listener, if there is one.
     pub(super) fn resolve(self, config: &Config) -> Option<Rate> {
         let limits = &config.limits;

@@ -14,6 +14,19 @@ use super::response::{empty, plain_text, set, store_error, text, with};
 /// The longest cache lifetime: one year, as in RFC 2616 section 14.21.
 const CACHE_SECONDS: Millis = 365 * 24 * 60 * 60;
 
+/// The values of `Sec-Fetch-Dest` with which a page loads code. The pages share the origin of the
+/// uploads, so their Content Security Policy would allow it.
+const CODE_DESTINATIONS: [&str; 8] = [
+    "audioworklet",
+    "paintworklet",
+    "script",
+    "serviceworker",
+    "sharedworker",
+    "style",
+    "worker",
+    "xslt",
+];
+
 /// Responds to a request with the result of looking up its file.
 pub async fn download(
     uploads: &Uploads,
@@ -22,6 +35,10 @@ pub async fn download(
 ) -> Response<Body> {
     let is_head = request.method == Method::HEAD;
     match found {
+        Ok(Some(_)) if is_for_code(&request.headers) => plain_text(
+            StatusCode::FORBIDDEN,
+            "An uploaded file cannot be loaded as a script or a style sheet",
+        ),
         Ok(Some(file)) => match answer(uploads, &file, is_head, &request.headers).await {
             Ok(answer) => answer,
             Err(error) => store_error(&error),
@@ -29,6 +46,12 @@ pub async fn download(
         Ok(None) => plain_text(StatusCode::NOT_FOUND, "File not found"),
         Err(error) => store_error(&error),
     }
+}
+
+fn is_for_code(headers: &HeaderMap) -> bool {
+    let destination = headers.get("sec-fetch-dest");
+    headers.contains_key("service-worker")
+        || destination.is_some_and(|it| CODE_DESTINATIONS.iter().any(|code| it == code))
 }
 
 async fn answer(
@@ -115,6 +138,14 @@ fn with_file_headers(
         header::CACHE_CONTROL,
         format!("public, max-age={left}, immutable"),
     );
+    // A browser runs only these types as code, and must not take them from its cache for that.
+    let lowercase = media_type.to_ascii_lowercase();
+    if ["script", "css", "wasm", "xml", "xsl"]
+        .iter()
+        .any(|part| lowercase.contains(part))
+    {
+        set(&mut answer, header::VARY, "Sec-Fetch-Dest");
+    }
     let exposed = "Accept-Ranges, Content-Disposition, Content-Length, Content-Range, ETag";
     set(&mut answer, header::ACCESS_CONTROL_EXPOSE_HEADERS, exposed);
     answer

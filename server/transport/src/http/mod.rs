@@ -21,7 +21,7 @@ mod upload;
 mod websocket;
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
 use arc_swap::ArcSwap;
@@ -49,7 +49,8 @@ use crate::listener::AcceptedConnection;
 use caller::Caller;
 pub use caller::client_address;
 use connection::TimeoutStream;
-pub use pages::web_client_dir;
+pub use pages::admin::{AdminBackend, SiteAdministrator};
+pub use pages::{web_client_dir, web_client_page};
 pub use response::NO_SCRIPTS;
 
 /// Limits for a request head: its size in bytes, and its number of headers.
@@ -66,6 +67,7 @@ pub struct Http {
     /// Separate again, so that the public can lock out neither administrators nor backends.
     admin_admission: Admission,
     metrics: Arc<Metrics>,
+    site: Arc<Site>,
     router: Router,
     /// The routes for listeners with `redirect`.
     redirecting_router: Router,
@@ -79,6 +81,15 @@ struct Site {
     c2s: Arc<C2s>,
     uploads: Arc<Uploads>,
     config: Arc<ArcSwap<Config>>,
+    /// The reference is weak, because the backend holds the node.
+    admin_backend: OnceLock<Weak<dyn AdminBackend>>,
+}
+
+impl Site {
+    /// Returns the admin commands, unless the server is still starting.
+    fn admin_backend(&self) -> Option<Arc<dyn AdminBackend>> {
+        self.admin_backend.get()?.upgrade()
+    }
 }
 
 impl Http {
@@ -115,9 +126,10 @@ impl Http {
             c2s: c2s.clone(),
             uploads: uploads.clone(),
             config: live,
+            admin_backend: OnceLock::new(),
         });
         let router = router.merge(acme::router()).with_state(site.clone());
-        let redirecting_router = acme::redirecting_router().with_state(site);
+        let redirecting_router = acme::redirecting_router().with_state(site.clone());
         let router = if config.modules.upload.enabled {
             router.merge(upload::router(uploads))
         } else {
@@ -129,10 +141,16 @@ impl Http {
             admission: Admission::new(config),
             admin_admission: Admission::new(config),
             metrics,
+            site,
             router,
             redirecting_router,
             cut,
         })
+    }
+
+    /// Gives the pages access to the admin commands, for as long as the caller keeps `backend`.
+    pub fn set_admin_backend(&self, backend: &Arc<dyn AdminBackend>) {
+        let _ = self.site.admin_backend.set(Arc::downgrade(backend));
     }
 
     /// Applies new connection limits. The routes do not change.

@@ -67,7 +67,11 @@ pub(super) async fn export<'a>(
     export.events().await?;
     export.files().await?;
     export.pubsub().await?;
-    tracing::info!(jid = %export.account.jid, "operator exported an account's data");
+    let jid = &export.account.jid;
+    match admin.user {
+        Some(_) => tracing::info!(%jid, "a user exported the account's data"),
+        None => tracing::info!(%jid, "operator exported an account's data"),
+    }
     Ok(())
 }
 

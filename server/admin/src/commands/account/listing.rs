@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use meerkat_base::time::Millis;
 use meerkat_config::ReachLevel;
 use meerkat_services::accounts::AccountError;
+use meerkat_services::display_name;
 use meerkat_storage::Account;
 use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
@@ -35,6 +36,12 @@ pub enum AccountStatus {
 #[serde(rename_all = "camelCase")]
 pub(crate) struct AccountDetails {
     jid: String,
+    /// The display name. Omitted if there is none, and in a list without a `limit` of at most 200.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    name: String,
+    /// Whether the account is in `general.admins`. Omitted if it is not.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    admin: bool,
     created: String,
     banned: bool,
     /// Null unless the account is banned.
@@ -96,9 +103,20 @@ pub(crate) async fn list_details(
 ) -> Result<(), Refusal> {
     let mut accounts = AccountCursor::new(admin, &arguments)?;
     let mut items = PageSender::new(&arguments.page, items).skipping(arguments.index);
+    // Each name takes several reads, which only a short page can afford.
+    let has_names = arguments.index.unwrap_or(0) == 0
+        && (arguments.page.limit).is_some_and(|limit| limit as usize <= BATCH);
     while let Some(batch) = accounts.next_batch().await? {
         for (account, logout) in with_logouts(admin, batch).await? {
-            let details = describe(admin, account, logout);
+            let name = if has_names {
+                name_of(admin, &account).await
+            } else {
+                String::new()
+            };
+            let details = AccountDetails {
+                name,
+                ..describe(admin, account, logout)
+            };
             if !items.send(details.jid.clone(), details).await? {
                 return Ok(());
             }
@@ -114,9 +132,18 @@ pub(crate) async fn details(admin: &Admin, user: String) -> Result<AccountDetail
     let store = admin.node.router.store();
     let logout = store.last_logout(account.number).await?;
     Ok(AccountDetails {
+        name: name_of(admin, &account).await,
         limits: limits(admin, &account),
         ..describe(admin, account, logout.map(|(time, _)| time))
     })
+}
+
+/// A name that cannot be read is omitted, because the account must stay manageable. Clients can
+/// store one of any length.
+async fn name_of(admin: &Admin, account: &Account) -> String {
+    let name = display_name::read(&admin.node.router, &account.jid).await;
+    let name = name.unwrap_or_default();
+    name.chars().take(display_name::MAX_CHARACTERS).collect()
 }
 
 fn limits(admin: &Admin, account: &Account) -> Vec<AccountLimit> {
@@ -156,6 +183,8 @@ fn describe(admin: &Admin, account: Account, last_logout: Option<Millis>) -> Acc
     let router = &admin.node.router;
     AccountDetails {
         jid: account.jid.to_string(),
+        name: String::new(),
+        admin: admin.node.config().general.admins.contains(&account.jid),
         created: format_utc(account.created),
         banned: account.banned.is_some(),
         ban_reason: account.banned,

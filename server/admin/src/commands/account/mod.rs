@@ -2,6 +2,7 @@
 
 pub(super) mod ban;
 pub mod export;
+pub mod export_document;
 pub(super) mod listing;
 mod online;
 pub mod portable;
@@ -95,36 +96,45 @@ pub(super) const RULES: &[Rule] = &[
             username: "username",
             domain: "domain",
         }],
-    ),
+    )
+    .on_site(),
     Rule::manage("account/provisionUser", Change, &[Account("user")]),
-    Rule::manage("account/removeUser", Change, &[Account("user")]).for_own_account(),
-    Rule::manage("account/changeUserPassword", Change, &[Account("user")]).for_own_account(),
+    Rule::manage("account/removeUser", Change, &[Account("user")])
+        .for_own_account()
+        .on_site(),
+    Rule::manage("account/changeUserPassword", Change, &[Account("user")])
+        .for_own_account()
+        .on_site(),
     Rule::manage("account/checkPassword", ReadPrivate, &[Account("user")]),
     Rule::manage("account/checkUser", Read, &[Account("user")]),
     Rule::manage("account/listUsers", Read, &[Scope("domain")]),
-    Rule::manage("account/listUserDetails", Read, &[Scope("domain")]),
-    Rule::manage("account/getUserDetails", Read, &[Account("user")]),
-    Rule::manage("account/listRooms", Read, &[Account("user")]),
+    Rule::manage("account/listUserDetails", Read, &[Scope("domain")]).on_site(),
+    Rule::manage("account/getUserDetails", Read, &[Account("user")]).on_site(),
+    Rule::manage("account/listRooms", Read, &[Account("user")]).on_site(),
     Rule::monitor("account/countUsers", &[Scope("domain")]),
     Rule::manage("account/listOnlineUsers", Read, &[Scope("domain")]),
-    Rule::monitor("account/countOnlineUsers", &[Scope("domain")]),
-    Rule::manage("account/announce", Change, &[Scope("domain")]).not_repeatable(),
-    Rule::manage("account/banUser", Change, &[Account("user")]),
-    Rule::manage("account/unbanUser", Change, &[Account("user")]),
-    Rule::manage("account/getBan", Read, &[Account("user")]),
-    Rule::manage("account/recover", Change, &[Account("user")]),
+    Rule::monitor("account/countOnlineUsers", &[Scope("domain")]).on_site(),
+    Rule::manage("account/announce", Change, &[Scope("domain")])
+        .not_repeatable()
+        .on_site(),
+    Rule::manage("account/banUser", Change, &[Account("user")]).on_site(),
+    Rule::manage("account/unbanUser", Change, &[Account("user")]).on_site(),
+    Rule::manage("account/getBan", Read, &[Account("user")]).on_site(),
+    Rule::manage("account/recover", Change, &[Account("user")]).on_site(),
     Rule::manage("account/approveSignIn", Change, &[Account("user")]),
     Rule::manage("account/releaseSignIn", Change, &[Account("user")]),
     Rule::manage("account/rebindUsers", Change, &[Scope("domain")]),
-    Rule::manage("account/exportData", ReadPrivate, &[Account("user")]).ad_hoc(false),
+    Rule::manage("account/exportData", ReadPrivate, &[Account("user")])
+        .for_own_account()
+        .ad_hoc(false),
 ];
 
 /// Arguments of `registerUser`.
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct RegisterUser {
-    /// A domain that this server hosts
-    #[arg(long)]
+    /// A domain that this server hosts [default: the only domain]
+    #[arg(long, default_value = args::ONLY_DOMAIN, hide_default_value = true)]
     pub domain: String,
     /// The local part of the JID (before the @); generated at random if omitted
     #[arg(long)]
@@ -190,8 +200,8 @@ pub struct User {
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct ListUsers {
-    /// A domain that this server hosts
-    #[arg(long)]
+    /// A domain that this server hosts [default: the only domain]
+    #[arg(long, default_value = args::ONLY_DOMAIN, hide_default_value = true)]
     pub domain: String,
     /// Only accounts whose username starts with this text
     #[arg(long)]
@@ -218,8 +228,8 @@ pub struct ListUsers {
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct DomainArgs {
-    /// A domain that this server hosts
-    #[arg(long)]
+    /// A domain that this server hosts [default: the only domain]
+    #[arg(long, default_value = args::ONLY_DOMAIN, hide_default_value = true)]
     pub domain: String,
 }
 

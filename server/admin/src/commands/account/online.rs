@@ -17,8 +17,8 @@ use crate::{Admin, ItemSender, Refusal};
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Announce {
-    /// A domain that this server hosts, which is also the sender
-    #[arg(long)]
+    /// A domain that this server hosts, which is also the sender [default: the only domain]
+    #[arg(long, default_value = args::ONLY_DOMAIN, hide_default_value = true)]
     pub domain: String,
     /// The message body
     #[arg(long)]

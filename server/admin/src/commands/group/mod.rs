@@ -38,8 +38,8 @@ pub enum GroupCommand {
     Rename(RenameGroup),
     /// List the groups of a domain
     List {
-        /// A domain that this server hosts
-        #[arg(long)]
+        /// A domain that this server hosts [default: the only domain]
+        #[arg(long, default_value = args::ONLY_DOMAIN, hide_default_value = true)]
         domain: String,
     },
     /// Show a group with its members
@@ -61,19 +61,20 @@ const WITH_ROOM: &[crate::rule::Target] = &[Scope("domain"), Recorded("name"), S
 const OF_MEMBERS: &[crate::rule::Target] = &[Scope("domain"), Recorded("name"), Account("user")];
 
 pub(super) const RULES: &[Rule] = &[
-    Rule::manage("group/create", Change, WITH_ROOM),
-    Rule::manage("group/delete", Change, OF_GROUP),
+    Rule::manage("group/create", Change, WITH_ROOM).on_site(),
+    Rule::manage("group/delete", Change, OF_GROUP).on_site(),
     Rule::manage(
         "group/rename",
         Change,
         &[Scope("domain"), Recorded("name"), Recorded("newName")],
-    ),
-    Rule::manage("group/list", Read, &[Scope("domain")]),
-    Rule::manage("group/details", Read, OF_GROUP),
-    Rule::manage("group/addMember", Change, OF_MEMBERS),
-    Rule::manage("group/removeMember", Change, OF_MEMBERS),
-    Rule::manage("group/setRoom", Change, WITH_ROOM),
-    Rule::manage("group/setReach", Change, OF_GROUP),
+    )
+    .on_site(),
+    Rule::manage("group/list", Read, &[Scope("domain")]).on_site(),
+    Rule::manage("group/details", Read, OF_GROUP).on_site(),
+    Rule::manage("group/addMember", Change, OF_MEMBERS).on_site(),
+    Rule::manage("group/removeMember", Change, OF_MEMBERS).on_site(),
+    Rule::manage("group/setRoom", Change, WITH_ROOM).on_site(),
+    Rule::manage("group/setReach", Change, OF_GROUP).on_site(),
     Rule::manage("group/sync", Change, &[Scope("domain")]),
 ];
 
@@ -81,8 +82,8 @@ pub(super) const RULES: &[Rule] = &[
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct CreateGroup {
-    /// A domain that this server hosts
-    #[arg(long)]
+    /// A domain that this server hosts [default: the only domain]
+    #[arg(long, default_value = args::ONLY_DOMAIN, hide_default_value = true)]
     pub domain: String,
     /// The name, which clients show in the contact list
     #[arg(long)]
@@ -116,8 +117,8 @@ pub struct CreateGroup {
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct GroupName {
-    /// The group's domain
-    #[arg(long)]
+    /// The group's domain [default: the only domain]
+    #[arg(long, default_value = args::ONLY_DOMAIN, hide_default_value = true)]
     domain: String,
     /// The group's name
     #[arg(long)]
@@ -128,8 +129,8 @@ pub struct GroupName {
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct RenameGroup {
-    /// The group's domain
-    #[arg(long)]
+    /// The group's domain [default: the only domain]
+    #[arg(long, default_value = args::ONLY_DOMAIN, hide_default_value = true)]
     domain: String,
     /// The group's name
     #[arg(long)]
@@ -143,8 +144,8 @@ pub struct RenameGroup {
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct GroupMembers {
-    /// The group's domain
-    #[arg(long)]
+    /// The group's domain [default: the only domain]
+    #[arg(long, default_value = args::ONLY_DOMAIN, hide_default_value = true)]
     domain: String,
     /// The group's name
     #[arg(long)]
@@ -158,8 +159,8 @@ pub struct GroupMembers {
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct SetGroupRoom {
-    /// The group's domain
-    #[arg(long)]
+    /// The group's domain [default: the only domain]
+    #[arg(long, default_value = args::ONLY_DOMAIN, hide_default_value = true)]
     domain: String,
     /// The group's name
     #[arg(long)]
@@ -173,8 +174,8 @@ pub struct SetGroupRoom {
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct SetGroupReach {
-    /// The group's domain
-    #[arg(long)]
+    /// The group's domain [default: the only domain]
+    #[arg(long, default_value = args::ONLY_DOMAIN, hide_default_value = true)]
     domain: String,
     /// The group's name
     #[arg(long)]

@@ -71,8 +71,8 @@ pub struct FlushUserBin {
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct FlushDomainBin {
-    /// A domain that this server hosts
-    #[arg(long)]
+    /// A domain that this server hosts [default: the only domain]
+    #[arg(long, default_value = args::ONLY_DOMAIN, hide_default_value = true)]
     pub domain: String,
     /// Keep the conversations that have a message from the last so many days
     #[arg(long)]

@@ -22,6 +22,8 @@ use crate::rule::Rule;
 use crate::rule::Target::{Account, Invitee, Recorded, Scope};
 use crate::{Admin, Code, Dispatcher, ItemSender, Refusal, SecretField};
 
+const MAX_NOTE_CHARS: usize = 200;
+
 /// The commands of `meerkatctl invite`.
 #[derive(Serialize, Deserialize, clap::Subcommand)]
 #[serde(rename_all = "camelCase")]
@@ -29,8 +31,8 @@ use crate::{Admin, Code, Dispatcher, ItemSender, Refusal, SecretField};
 pub enum InviteCommand {
     /// Create an invitation link with which users register an account and choose their password
     Create {
-        /// A domain that this server hosts
-        #[arg(long)]
+        /// A domain that this server hosts [default: the only domain]
+        #[arg(long, default_value = args::ONLY_DOMAIN, hide_default_value = true)]
         domain: String,
         /// Reserve this username (the part before the @); otherwise the user chooses one
         #[arg(long)]
@@ -42,6 +44,10 @@ pub enum InviteCommand {
         #[arg(long)]
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         group: Vec<String>,
+        /// A note for `invite list`, such as the invitee's name; the invitee does not see it
+        #[arg(long)]
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        note: Option<String>,
         /// Also return the link as a QR code
         #[arg(long)]
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -100,11 +106,12 @@ pub(super) const RULES: &[Rule] = &[
             },
             Recorded("group"),
         ],
-    ),
-    Rule::manage("invite/resetPassword", Change, &[Account("user")]),
-    Rule::manage("invite/list", Read, &[Scope("domain")]),
+    )
+    .on_site(),
+    Rule::manage("invite/resetPassword", Change, &[Account("user")]).on_site(),
+    Rule::manage("invite/list", Read, &[Scope("domain")]).on_site(),
     Rule::manage("invite/replace", Change, &[Scope("domain")]).ad_hoc(false),
-    Rule::manage("invite/revoke", Change, &[Scope("domain")]),
+    Rule::manage("invite/revoke", Change, &[Scope("domain")]).on_site(),
 ];
 
 /// A new invitation or password reset link. Its message has the links, one per line.
@@ -151,11 +158,20 @@ pub struct InviteEntry {
     /// Whether this is a password reset link for the account `username`.
     #[serde(default, rename = "resetsPassword")]
     resets_password: bool,
+    /// The creator's note. Omitted if there is none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    note: Option<String>,
+    /// The time of creation. Omitted if an earlier release has created the invitation.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    created: Option<String>,
+    /// The initial value of `uses`. Omitted like `created`.
+    #[serde(default, rename = "totalUses", skip_serializing_if = "Option::is_none")]
+    total_uses: Option<u32>,
 }
 
 display_fields!(
     InviteEntry: id, domain, expires, groups.join(" and "), inviter, registers,
-    resets_password as "resets password", subscribes, username, uses
+    resets_password as "resets password", subscribes, username, uses, note
 );
 
 /// The result of `invite revoke`.
@@ -175,8 +191,9 @@ impl InviteCommand {
                 username,
                 uses,
                 group,
+                note,
                 qr,
-            } => to.single(move |admin| create(admin, domain, username, uses, group, qr)),
+            } => to.single(move |admin| create(admin, domain, username, uses, group, note, qr)),
             Self::ResetPassword { user, qr } => {
                 to.single(move |admin| async move { reset_password(admin, &user, qr).await })
             }
@@ -195,9 +212,15 @@ async fn create(
     username: Option<String>,
     uses: u32,
     groups: Vec<String>,
+    note: Option<String>,
     with_qr: bool,
 ) -> Result<NewInvite, Refusal> {
     let domain = args::domain(&domain)?;
+    let note = note.as_deref().map(str::trim).filter(|it| !it.is_empty());
+    if note.is_some_and(|it| it.chars().count() > MAX_NOTE_CHARS || it.contains(char::is_control)) {
+        let why = format!("the note must be one line of at most {MAX_NOTE_CHARS} characters");
+        return Err(Refusal::new(Code::BadRequest, why));
+    }
     let groups = group_ids(admin, &domain, groups).await?;
     if !groups.is_empty() {
         (admin
@@ -211,6 +234,7 @@ async fn create(
         domain,
         username,
         uses,
+        note: note.map(str::to_owned),
         registers: true,
         inviter: admin.administrator.clone(),
         needs_admin: admin.administrator.is_some(),
@@ -335,6 +359,9 @@ async fn list(
             uses: invite.uses,
             groups: invite.groups.into_iter().map(present_name).collect(),
             resets_password: invite.resets.is_some(),
+            note: invite.note,
+            created: invite.created.map(format_utc),
+            total_uses: invite.total_uses,
         };
         items.send(entry).await?;
     }

@@ -199,6 +199,7 @@ pub(super) const RULES: &[Rule] = &[
             Recorded("members"),
         ],
     )
+    .needs_whole_jids()
     .for_own_account(),
     Rule::manage(
         "muc/addMembers",
@@ -236,6 +237,7 @@ pub(super) const RULES: &[Rule] = &[
         Read,
         &[Scope("mucDomain"), Account("from")],
     )
+    .needs_whole_jids()
     .for_user_as_client(),
     Rule::manage("muc/countRooms", Read, &[Scope("mucDomain")]).for_user_as_client(),
     Rule::manage("muc/listRoomUsers", Read, &[Scope("room")]).for_user_as_client(),
@@ -263,6 +265,7 @@ pub(super) const RULES: &[Rule] = &[
         Send,
         &[Scope("room"), Account("sender"), Recorded("recipient")],
     )
+    .needs_whole_jids()
     .for_own_account()
     .saves_key_with_message(),
     Rule::manage(
@@ -270,6 +273,7 @@ pub(super) const RULES: &[Rule] = &[
         Send,
         &[Scope("room"), Account("from")],
     )
+    .needs_whole_jids()
     .for_own_account()
     .saves_key_with_message(),
     Rule::manage("muc/sendSystemMessage", Send, &[Scope("room")]).saves_key_with_message(),

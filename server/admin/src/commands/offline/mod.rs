@@ -57,8 +57,8 @@ pub(super) const RULES: &[Rule] = &[
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct DeleteOldMessages {
-    /// A domain that this server hosts
-    #[arg(long)]
+    /// A domain that this server hosts [default: the only domain]
+    #[arg(long, default_value = args::ONLY_DOMAIN, hide_default_value = true)]
     pub domain: String,
     /// Keep the messages of the last so many days
     #[arg(long, value_parser = clap::value_parser!(u32).range(1..))]

@@ -4,11 +4,13 @@
 mod contacts;
 mod subscriptions;
 
+use std::collections::BTreeSet;
 use std::collections::HashSet;
 use std::fmt;
 
 use clap::ValueEnum;
 use meerkat_services::accounts::AccountError;
+use meerkat_services::groups::grants::GrantStore;
 use meerkat_storage::{Account, RosterItem, StoreError, Subscription, Write};
 use meerkat_telemetry::limit::LimitKind;
 use serde::{Deserialize, Serialize};
@@ -51,7 +53,9 @@ pub enum RosterCommand {
 }
 
 pub(super) const RULES: &[Rule] = &[
-    Rule::manage("roster/listContacts", Read, &[Target::Account("user")]).for_own_account(),
+    Rule::manage("roster/listContacts", Read, &[Target::Account("user")])
+        .for_own_account()
+        .on_site(),
     Rule::manage(
         "roster/addContact",
         Change,
@@ -63,7 +67,8 @@ pub(super) const RULES: &[Rule] = &[
         Change,
         &[Target::Account("user"), Recorded("contact")],
     )
-    .for_own_account(),
+    .for_own_account()
+    .on_site(),
     Rule::manage(
         "roster/getContact",
         Read,
@@ -196,6 +201,13 @@ struct ContactEntry {
     groups: Vec<String>,
     subscription: SubscriptionState,
     ask: Ask,
+    /// Whether a group provides the contact, which then cannot be deleted. Omitted if none does.
+    #[serde(
+        default,
+        rename = "fromGroup",
+        skip_serializing_if = "std::ops::Not::not"
+    )]
+    from_group: bool,
 }
 
 impl fmt::Display for ContactEntry {
@@ -260,8 +272,9 @@ async fn list(
     let owner = owner(admin, &user).await?;
     let mut roster = admin.node.router.store().roster(owner.number).await?.items;
     roster.sort_by(|one, other| one.contact.cmp(&other.contact));
+    let provided = group_contacts(admin, &owner).await?;
     for item in &roster {
-        items.send(describe(item)).await?;
+        items.send(describe(item, &provided)).await?;
     }
     Ok(())
 }
@@ -272,7 +285,16 @@ async fn get(admin: &Admin, arguments: UserAndContact) -> Result<ContactEntry, R
     let roster = admin.node.router.store().roster(owner.number).await?;
     let item = roster.items.iter().find(|item| item.contact == contact);
     let missing = || Refusal::from(StoreError::no_item(&contact)).about(Subject::Contact);
-    item.map(describe).ok_or_else(missing)
+    let item = item.ok_or_else(missing)?;
+    Ok(describe(item, &group_contacts(admin, &owner).await?))
+}
+
+async fn group_contacts(admin: &Admin, owner: &Account) -> Result<BTreeSet<BareJid>, Refusal> {
+    if admin.node.groups.cached(owner.jid.domain()).is_none() {
+        return Ok(BTreeSet::new());
+    }
+    let grants = GrantStore::of(admin.node.router.store(), owner.number);
+    Ok(grants.read().await?.contacts.into_keys().collect())
 }
 
 async fn add_one(admin: &Admin, arguments: AddContact) -> Result<String, Refusal> {
@@ -531,8 +553,9 @@ fn check_limits(admin: &Admin, name: &str, groups: &[String]) -> Result<(), Refu
     Ok(())
 }
 
-fn describe(item: &RosterItem) -> ContactEntry {
+fn describe(item: &RosterItem, from_groups: &BTreeSet<BareJid>) -> ContactEntry {
     ContactEntry {
+        from_group: from_groups.contains(&item.contact),
         jid: item.contact.to_string(),
         name: item.name.clone(),
         groups: item.groups.clone(),

@@ -76,7 +76,7 @@ pub enum ServerCommand {
 }
 
 pub(super) const RULES: &[Rule] = &[
-    Rule::monitor("server/status", &[]),
+    Rule::monitor("server/status", &[]).on_site(),
     Rule::monitor("server/version", &[]),
     Rule::monitor("server/getLoglevel", &[]),
     Rule::admin("server/setLoglevel", Change, &[Recorded("level")])
@@ -84,7 +84,9 @@ pub(super) const RULES: &[Rule] = &[
         .ad_hoc(true),
     Rule::admin("server/logs", Read, &[]),
     Rule::admin("server/reload", Change, &[]).ignores_key(),
-    Rule::admin("server/doctor", Read, &[]),
+    Rule::admin("server/doctor", Read, &[])
+        .ad_hoc(true)
+        .on_site(),
     Rule::monitor("server/counters", &[]),
     Rule::monitor("server/jobs", &[]),
     Rule::admin("server/console", Change, &[]).ignores_key(),

@@ -54,8 +54,10 @@ pub enum SessionCommand {
 
 pub(super) const RULES: &[Rule] = &[
     Rule::manage("session/listSessions", Read, &[Scope("domain")]),
-    Rule::monitor("session/countSessions", &[Scope("domain")]),
-    Rule::manage("session/listUserSessions", Read, &[Account("user")]).for_own_account(),
+    Rule::monitor("session/countSessions", &[Scope("domain")]).on_site(),
+    Rule::manage("session/listUserSessions", Read, &[Account("user")])
+        .for_own_account()
+        .on_site(),
     Rule::manage("session/listUserPresence", Read, &[Account("user")]),
     Rule::manage("session/listUserRooms", Read, &[Account("user")]),
     Rule::manage("session/countUserResources", Read, &[Account("user")]).for_own_account(),
@@ -64,7 +66,7 @@ pub(super) const RULES: &[Rule] = &[
     Rule::monitor("session/countUsersWithStatus", &[Scope("domain")]),
     Rule::manage("session/setPresence", Change, &[Account("user")]),
     Rule::manage("session/kickUser", Change, &[Account("user")]),
-    Rule::manage("session/kickUserSession", Change, &[Account("user")]),
+    Rule::manage("session/kickUserSession", Change, &[Account("user")]).on_site(),
 ];
 
 impl SessionCommand {

@@ -1,5 +1,6 @@
 //! Parses and resolves the arguments that several commands share.
 
+use meerkat_base::size;
 use meerkat_base::time::Millis;
 use meerkat_services::accounts::AccountError;
 use meerkat_storage::Account;
@@ -8,6 +9,10 @@ use xmpp_core::{BareJid, Jid};
 
 use super::account_lookup;
 use crate::{Admin, Code, Refusal};
+
+/// The default of an argument `domain` that a caller with one domain can omit. [`Admin::run`]
+/// replaces it. It is not the empty string, so an unset variable in a script remains an error.
+pub const ONLY_DOMAIN: &str = "@HOST@";
 
 /// Parses the bare JID of an account.
 pub(crate) fn account(text: &str) -> Result<BareJid, Refusal> {
@@ -90,6 +95,22 @@ pub(crate) async fn find_account(admin: &Admin, user: &str) -> Result<Account, R
         account_lookup::find(admin, &jid).await?
     };
     found.ok_or_else(|| AccountError::Missing(jid).into())
+}
+
+/// Parses a positive number of bytes, which may have a unit.
+pub(crate) fn size(text: &str) -> Result<u64, SizeError> {
+    match size::parse(text)? {
+        0 => Err(SizeError::Zero),
+        bytes => Ok(bytes),
+    }
+}
+
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum SizeError {
+    #[error(transparent)]
+    Malformed(#[from] size::InvalidSize),
+    #[error("the size must be at least 1 byte")]
+    Zero,
 }
 
 fn bad(text: &str, why: &str) -> Refusal {

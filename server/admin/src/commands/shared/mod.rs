@@ -2,7 +2,7 @@
 
 pub(super) mod account_data;
 pub(super) mod account_lookup;
-pub(crate) mod args;
+pub mod args;
 pub(super) mod as_user;
 pub(super) mod content;
 pub mod history;

@@ -52,6 +52,7 @@ pub(super) const RULES: &[Rule] = &[
         Send,
         &[Account("from"), Recorded("to")],
     )
+    .needs_whole_jids()
     .for_own_account()
     .saves_key_with_message(),
     Rule::manage(
@@ -59,6 +60,7 @@ pub(super) const RULES: &[Rule] = &[
         Send,
         &[Account("from"), Recorded("to")],
     )
+    .needs_whole_jids()
     .for_own_account()
     .saves_key_with_message(),
     Rule::manage(
@@ -66,6 +68,7 @@ pub(super) const RULES: &[Rule] = &[
         Send,
         &[StanzaSender("stanza"), Account("from"), Recorded("to")],
     )
+    .needs_whole_jids()
     .for_own_account()
     .saves_key_with_message(),
     Rule::manage(

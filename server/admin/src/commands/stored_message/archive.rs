@@ -141,6 +141,8 @@ impl<'a> Archive<'a> {
             };
             let found = match source.position_of(id).await? {
                 Some(position) => source.at(position).await?.filter(is_selected),
+                // A report can name any room, and an `id` attribute may be easy to guess.
+                None if self.is_room && self.admin.is_on_site => None,
                 None => self.find_by_sender_id(source, id, &is_selected).await?,
             };
             if let Some(found) = found {

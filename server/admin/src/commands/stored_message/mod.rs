@@ -24,7 +24,7 @@ use super::shared::text::one_line;
 use super::stanza;
 use crate::rule::Effect::{Change, ReadPrivate};
 use crate::rule::Target::{Account, Recorded, Scope};
-use crate::rule::{Rule, Target};
+use crate::rule::{Rule, SiteRule, Target};
 use crate::{Admin, Dispatcher, Refusal};
 
 /// The commands of `meerkatctl message`.
@@ -74,7 +74,7 @@ pub(super) const RULES: &[Rule] = &[
         &[Account("archive"), Recorded("with")],
     )
     .for_user_as_client(),
-    Rule::manage("message/get", ReadPrivate, TARGETS),
+    Rule::manage("message/get", ReadPrivate, TARGETS).on_site_if(SiteRule::ReportedMessage),
     Rule::manage("message/edit", Change, TARGETS).saves_key_with_message(),
     // It has only the user's own rights, so the room may be in another domain.
     Rule::manage(
@@ -84,14 +84,17 @@ pub(super) const RULES: &[Rule] = &[
     )
     .for_own_account()
     .saves_key_with_message(),
-    Rule::manage("message/remove", Change, TARGETS),
+    Rule::manage("message/remove", Change, TARGETS).on_site_if(SiteRule::ReportedMessage),
+    // An ad-hoc command ends when its form is full, and then continues when it is repeated.
     Rule::manage(
         "message/removeByAuthor",
         Change,
         &[Scope("room"), Scope("domain"), Recorded("author")],
     )
     .stream()
-    .ignores_key(),
+    .ignores_key()
+    .ad_hoc(true)
+    .on_site(),
 ];
 
 /// The arguments that name a message.

@@ -55,7 +55,7 @@ pub(super) struct RemovalProgress {
     messages: u64,
     /// The number of archives that were searched so far.
     archives: u64,
-    /// The account or room that was searched last, or null in the last item.
+    /// The account or room that was searched last, or null in the last item and on the site.
     archive: Option<String>,
     dry_run: bool,
     done: bool,
@@ -276,8 +276,12 @@ impl Removal<'_, '_> {
     async fn report(&mut self, archive: Option<&BareJid>) -> Result<(), Refusal> {
         let messages = counted(self.messages, "message");
         let verb = if self.is_dry_run { "found" } else { "removed" };
+        let done = archive.is_none();
+        // The names would show with whom the author has chatted.
+        let archive = archive.filter(|_| !self.admin.is_on_site);
         let message = match archive {
             Some(archive) => format!("{archive}: {messages} {verb} so far"),
+            None if !done => format!("{messages} {verb} so far"),
             None if self.is_dry_run => format!(
                 "{messages} of {} would be removed; nothing was removed",
                 self.author
@@ -289,7 +293,7 @@ impl Removal<'_, '_> {
             archives: self.archives,
             archive: archive.map(BareJid::to_string),
             dry_run: self.is_dry_run,
-            done: archive.is_none(),
+            done,
             message,
         };
         self.items.send(progress).await

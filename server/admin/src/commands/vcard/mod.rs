@@ -42,10 +42,13 @@ pub enum VcardCommand {
 }
 
 pub(super) const RULES: &[Rule] = &[
-    Rule::manage("vcard/getVcard", Read, &[Target::Account("user")]).for_user_as_client(),
+    Rule::manage("vcard/getVcard", Read, &[Target::Account("user")])
+        .for_user_as_client()
+        .on_site(),
     Rule::manage("vcard/setVcard", Change, &[Target::Account("user")])
         .for_own_account()
-        .ignores_key(),
+        .ignores_key()
+        .on_site(),
     Rule::manage("vcard/getField", Read, &[Target::Account("user")]),
     Rule::manage("vcard/setField", Change, &[Target::Account("user")]).ignores_key(),
 ];

@@ -3,6 +3,7 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
+use meerkat_base::size;
 use meerkat_config::permissions::{Denied, explain};
 use meerkat_storage::StoreError;
 
@@ -36,6 +37,23 @@ pub enum BackupError {
          identify it, or try again if archives are being purged"
     )]
     ColdFileMissing(PathBuf),
+    /// A daily backup would leave too little of its disk free.
+    #[error(
+        "the backup needs {} and must leave {} free, but {directory} has only {}",
+        size::format(*.needed),
+        size::format(*.reserve),
+        size::format(*.free)
+    )]
+    NoSpace {
+        /// The directory of the backups.
+        directory: PathBuf,
+        /// The most bytes that the backup would write.
+        needed: u64,
+        /// The bytes that must remain free.
+        reserve: u64,
+        /// The bytes that are free.
+        free: u64,
+    },
     /// The given directory or archive contains no database.
     #[error("{0} is not a backup: it contains no {DATABASE}")]
     NoBackup(PathBuf),
@@ -93,6 +111,9 @@ pub enum CopyError {
     /// Another backup or restore holds the lock on the working directory.
     #[error("another backup or restore is using {0}: try again when it has finished")]
     InUse(PathBuf),
+    /// The server is stopping.
+    #[error("the backup was cancelled")]
+    Cancelled,
     /// A file system operation failed.
     #[error("{}", describe_file_error(.path, .error))]
     File {

@@ -8,9 +8,11 @@
 //! DIR/tls/                  self-signed certificates
 //! ```
 
+pub mod daily;
 mod error;
 #[cfg(feature = "sqlite")]
 mod local;
+pub mod manual;
 mod ownership;
 
 use std::io::{Read, Write};
@@ -28,9 +30,12 @@ const DATABASE: &str = "meerkat.db";
 const UPLOADS: &str = "uploads";
 const COLD: &str = "cold";
 const TLS: &str = "tls";
+const CREATED: &str = "created.txt";
+/// The copy of the configuration file in a daily backup. A restore does not install it.
+pub const CONFIGURATION: &str = "meerkat.toml";
 
-/// The backup operations of a main store. They block their thread on file I/O, so they belong in a
-/// command and not in a server.
+/// The backup operations of a main store. They block their thread on file I/O, so a server must
+/// not run them on its runtime.
 pub trait Backup {
     /// Writes a backup. The server may be running. Without `with_files`, the backup has only the
     /// database.
@@ -39,6 +44,13 @@ pub trait Backup {
         destination: Destination<'a>,
         with_files: bool,
     ) -> LocalBoxFuture<'a, Result<BackupContents, BackupError>>;
+
+    /// Writes today's backup unless it exists, and deletes the surplus ones. Returns the contents of
+    /// a new backup.
+    fn run_daily<'a>(
+        &'a self,
+        run: &'a daily::DailyRun<'a>,
+    ) -> LocalBoxFuture<'a, Result<Option<BackupContents>, BackupError>>;
 
     /// Restores a backup while the server is stopped. With `replace`, an existing database is
     /// renamed and existing files are kept. Without it, existing data is an error.

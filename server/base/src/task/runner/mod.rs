@@ -259,7 +259,9 @@ impl Schedule {
             let outcome = match worker.is_due(&owner).await {
                 Ok(true) => {
                     job::record_run();
-                    worker.step(&owner).await
+                    let outcome = worker.step(&owner).await;
+                    job::record_outcome(outcome.is_err());
+                    outcome
                 }
                 Ok(false) => Ok(NextStep::Regular),
                 Err(error) => Err(error),
@@ -332,6 +334,16 @@ impl Schedule {
         let latest = interval + unit / 2;
         let excess = (self.origin.elapsed() + latest).as_nanos() % unit.as_nanos();
         Some(latest - Duration::from_nanos(excess as u64))
+    }
+}
+
+/// Turns a job's minutes into fifths of a second if a test has set `MEERKAT_TESTS_SHORT_MINUTES`. Only
+/// debug builds do so.
+pub fn shortened_in_tests(interval: Duration) -> Duration {
+    if cfg!(debug_assertions) && std::env::var_os("MEERKAT_TESTS_SHORT_MINUTES").is_some() {
+        interval / 300
+    } else {
+        interval
     }
 }
 

@@ -4,6 +4,7 @@
 use std::sync::Arc;
 
 use ahash::HashMap;
+use meerkat_base::random::is_random_id;
 use meerkat_base::task::Task;
 use meerkat_services::archive::ArchiveVersion;
 use meerkat_storage::outbox::RoomEvent;
@@ -130,6 +131,16 @@ impl Room {
         if !is_permitted || muc.rooms_per_day == 0 || !self.router.is_ours(creator.domain()) {
             return Err(StanzaError::not_allowed()
                 .with_text("the room does not exist, and you may not create rooms here"));
+        }
+        // Every user can let the MUC Light service choose a name (section 5.1), so such a name
+        // bypasses nothing.
+        let name = self.jid.local().unwrap_or_default();
+        let is_generated = self.is_light && is_random_id(name);
+        if !is_generated && !muc.name_patterns.allows(name) {
+            // XEP-0045 section 10.1.1.
+            return Err(StanzaError::not_allowed().with_text(
+                "the room does not exist, and this server does not allow that name for a new room",
+            ));
         }
         Ok(())
     }

@@ -91,6 +91,7 @@ impl Commands for GatewayService {
                 node,
                 name,
                 is_allowed: iq.account().is_some(),
+                is_common: false,
             })
             .collect()
     }

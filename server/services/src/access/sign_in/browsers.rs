@@ -176,7 +176,7 @@ impl Access {
     }
 
     /// Returns the password's salt. A missing account takes as long as a wrong password.
-    async fn check_local_password(
+    pub(super) async fn check_local_password(
         &self,
         jid: &BareJid,
         password: &str,

@@ -7,6 +7,7 @@ mod app_passwords;
 mod binding;
 mod browsers;
 mod expiry;
+mod local_password;
 mod rebinding;
 mod record;
 
@@ -24,6 +25,7 @@ use crate::accounts::AccountError;
 use crate::devices::push;
 pub use app_passwords::AppPasswords;
 pub use browsers::{BROWSER_LIFETIME, BrowserSession, FLOW_LIFETIME};
+pub use local_password::ScramParameters;
 use record::{BROWSER, Binding, SignIns};
 
 /// The collection with an account's sign-ins.

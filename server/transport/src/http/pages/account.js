@@ -1,58 +1,62 @@
 // Shows what has access to the signed-in account, revokes it, and creates app passwords.
 
-import { element, find, formatTime, input, ownApp, prepareLoginFields, showError, showHeader, text } from "./page.js";
+import { deriveLogin, forgetLogin, passLogin, suggestAddress, suggestedAddress } from "./chat-login.js";
+import {
+  element, find, formatTime, input, linkTo, linkToDomain, onSubmit, ownApp, prepareFields, request, showContacts, showError,
+  showHeader, text,
+} from "./page.js";
+import { showNotice, showSelfService } from "./self-service.js";
 
 /**
  * @typedef {{id: string, name: string, created: number, expires: number, current: boolean}} Issued
  * @typedef {{id: string, name: string, software?: string, connected?: boolean, lastSeen?: number, hasAccess?: boolean,
  *   credential?: string | null, push?: string}} Device
- * @typedef {{jid: string, passwords: Issued[] | null, browsers: Issued[], devices: Device[], webClient: boolean}} Account
+ * @typedef {{jid: string, passwords: Issued[] | null, browsers: Issued[], devices: Device[], admin: boolean}
+ *   & import("./self-service.js").Profile} Account
  * @typedef {{id: string, title: string, facts: string[], badge?: string}} Entry
  */
 
-const TIMEOUT_MS = 30_000;
 const { provider, baseUrl = "", error: signInError, domain: pageDomain = "" } = document.documentElement.dataset;
 let [domain, hasProvider] = [pageDomain, provider === "true"];
-
-/** @type {(path: string, body?: object) => Promise<any>} A failure has the key of its text in `error`. */
-async function request(path, body) {
-  const controller = new AbortController();
-  setTimeout(() => controller.abort(), TIMEOUT_MS);
-  const post = body && { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(body) };
-  try {
-    return await (await fetch(path, { ...post, signal: controller.signal })).json();
-  } catch {
-    return { error: "unreachable" };
-  }
-}
-
-/** @type {(selector: string, submit: () => Promise<void>) => void} */
-function onSubmit(selector, submit) {
-  find(selector).onsubmit = async (event) => {
-    event.preventDefault();
-    find(`${selector} .button`).toggleAttribute("disabled", true);
-    await submit();
-    find(`${selector} .button`).toggleAttribute("disabled", false);
-  };
-}
+/** The page that the user has come for: "admin", "chat" or "bosh". */
+let next = new URLSearchParams(location.search).get("next");
+/** @type {import("./chat-login.js").ChatLogin | undefined} The web client gets this only if the user goes there. */
+let chatLogin;
 
 async function load() {
   const account = await request("details");
   const explanation = location.hash === "#signed-out" ? "signedOutHere" : "accountIntro";
-  if (account.error === "signedOut") showSignIn("accountTitle", explanation);
+  if (account.error === "signedOut") showSignIn("accountTitle", next === "admin" ? "adminSignIn" : explanation);
   else if (account.error) showHeader(text("unreachableTitle"), account.error);
-  else showAccount(account);
+  else if (!goToNext(account)) showAccount(account);
+}
+
+/** @type {(account: Account) => boolean} */
+function goToNext({ jid, admin }) {
+  const wanted = next;
+  next = null;
+  if (wanted === "admin" && admin) location.replace("../admin/");
+  else if ((wanted === "chat" || wanted === "bosh") && !linkTo("chat").hidden) {
+    const url = new URL(linkTo("chat").href);
+    if (wanted === "bosh") url.searchParams.set("bosh", "");
+    passLogin(chatLogin ?? { jid }).then(() => location.replace(url));
+  } else return false;
+  return true;
 }
 
 /** @type {(title: string, explanation: string) => void} */
 function showSignIn(title, explanation) {
   // A reload must neither repeat the provider's response nor sign the user in again.
-  const query = new URLSearchParams({ domain });
+  const query = new URLSearchParams({ domain, ...(next && { next }) });
+  chatLogin = undefined;
+  for (const link of document.querySelectorAll("a")) link.onclick = null;
   history.replaceState(null, "", hasProvider ? `./?stay&${query}` : `./?${query}`);
   showHeader(text(title), explanation);
   showNewPassword(null);
   find("#provider").setAttribute("href", `login?${query}`);
   find("#domain").textContent = `@${domain}`;
+  const [name = "", nameDomain] = suggestedAddress().split("@");
+  if (nameDomain === domain && !hasProvider) input("username").value ||= name;
   find("#provider").hidden = find("#local").hidden = !hasProvider;
   find("#submit").classList.toggle("primary", !hasProvider);
   find(hasProvider ? "#local" : "#signed-out .card").append(find("#sign-in"));
@@ -68,30 +72,62 @@ async function signIn() {
   if (!name || !password) return;
   if (!isSecureContext) return showError("form", text("needsHttps"));
   const user = name.includes("@") ? name : `${name}@${domain}`;
-  const { error } = await request("login", { user, password });
-  if (error === "providerSignIn") return location.assign(`login?${new URLSearchParams({ domain: user.split("@")[1] ?? "" })}`);
+  const { error, ...account } = await request("login", { user, password });
+  if (error === "providerSignIn") {
+    return location.assign(`login?${new URLSearchParams({ domain: user.split("@")[1] ?? "", ...(next && { next }) })}`);
+  }
   if (error === "signInRefused") return showError("password", text("wrongPassword"));
   if (error) return showError("form", text(error));
   input("password").value = "";
+  chatLogin = await deriveLogin(account, password);
   await load();
   find("h1").focus();
 }
 
-async function signOut() {
+/** @param {string} jid */
+async function signOut(jid) {
   const { error } = await request("logout", {});
   if (error) return showHeader(text("unreachableTitle"), error);
-  showSignIn("accountTitle", hasProvider ? "signedOutHere" : "signedOut");
+  leave(jid, "accountTitle", hasProvider ? "signedOutHere" : "signedOut");
+}
+
+/** @type {(jid: string, title: string, explanation: string) => void} */
+function leave(jid, title, explanation) {
+  forgetLogin(jid);
+  suggestAddress("");
+  input("username").value = "";
+  showSignIn(title, explanation);
   find("h1").focus();
 }
 
 /** @param {Account} account */
-function showAccount({ jid, passwords, browsers, devices, webClient }) {
+function showAccount(account) {
+  const { jid, passwords, browsers, devices, admin } = account;
   domain = jid.split("@")[1] ?? domain;
   hasProvider = Boolean(passwords) || (domain === pageDomain && provider === "true");
   showHeader(text("accountTitle"), "signedInAs", jid);
-  find("#chat").hidden = !webClient;
-  const isHostsDomain = domain === pageDomain && !location.search;
-  find("#chat").setAttribute("href", isHostsDomain ? "../" : `../?${new URLSearchParams({ domain })}`);
+  if (domain !== pageDomain) linkToDomain(domain);
+  for (const link of /** @type {NodeListOf<HTMLAnchorElement>} */ (document.querySelectorAll('a[data-page="chat"]'))) {
+    link.onclick = async (event) => {
+      if (event.ctrlKey || event.metaKey) return;
+      event.preventDefault();
+      await passLogin(chatLogin ?? { jid });
+      chatLogin = undefined;
+      location.assign(link.href);
+    };
+  }
+  find("#admin").hidden = !admin;
+  find("#sign-out").onclick = () => signOut(jid);
+  showSelfService(account, !passwords, {
+    async onPasswordChanged(changed, password) {
+      await forgetLogin(jid);
+      suggestAddress(jid);
+      chatLogin = await deriveLogin(changed, password);
+      await load();
+    },
+    onDeleted: () => leave(jid, "deletedTitle", "deleted"),
+    onSignedOut: () => showSignIn("accountTitle", "signedOut"),
+  });
   find("#passwords").hidden = !passwords;
   const own = passwords ?? [];
   showEntries("#passwords", "revokePassword", own.map(({ id, name, created }) =>
@@ -137,9 +173,9 @@ function showEntries(section, consequence, entries) {
 
 /** @type {(section: string, consequence: string, entry: Entry) => void} */
 function confirmRevocation(section, consequence, { id, title }) {
-  const dialog = /** @type {HTMLDialogElement} */ (find("dialog"));
+  const dialog = /** @type {HTMLDialogElement} */ (find("#revocation"));
   find("#question").textContent = text("revokeQuestion", title);
-  find("dialog .muted").textContent = text(consequence);
+  find("#revocation .muted").textContent = text(consequence);
   find("#cancel").onclick = () => dialog.close();
   find("#confirm").onclick = async () => {
     dialog.close();
@@ -151,12 +187,6 @@ function confirmRevocation(section, consequence, { id, title }) {
     find(`${section} h2`).focus();
   };
   dialog.showModal();
-}
-
-/** @type {(section: string, message: string) => void} */
-function showNotice(section, message) {
-  document.querySelectorAll(".notice").forEach((notice) => notice.replaceChildren());
-  find(`${section} .notice`).textContent = message;
 }
 
 async function createPassword() {
@@ -189,14 +219,14 @@ function showNewPassword(created) {
   }
 }
 
-prepareLoginFields();
+prepareFields();
+showContacts();
+if (new URLSearchParams(location.search).has("domain")) linkToDomain(domain);
 onSubmit("#sign-in", signIn);
 onSubmit("#create", createPassword);
 input("username").addEventListener("input", () => {
   find("#domain").hidden = input("username").value.includes("@");
 });
-input("name").oninput = () => showError("name", "");
-find("#sign-out").onclick = signOut;
 find("#finish").onclick = () => {
   showNewPassword(null);
   find("#passwords h2").focus();

@@ -4,14 +4,14 @@ use std::sync::Arc;
 
 use axum::extract::{DefaultBodyLimit, State};
 use axum::http::{HeaderMap, StatusCode};
-use axum::response::{Redirect, Response};
+use axum::response::Response;
 use axum::routing::{get, post};
 use axum::{Extension, Router};
 use meerkat_services::qr_code;
 use serde_json::json;
 use xmpp_core::date::format_utc;
 
-use super::{JSON, SCRIPT, fixed, page, shared_files, translated, web_client_dir};
+use super::{JSON, SCRIPT, add_slash, fixed, page, shared_files, translated, web_client_dir};
 use crate::http::caller::Caller;
 use crate::http::response::plain_text;
 use crate::http::{Site, domain_of, websocket};
@@ -21,8 +21,7 @@ const TOKEN_BYTES: usize = 256;
 pub fn router() -> Router<Arc<Site>> {
     Router::new()
         .route("/invite/", get(index))
-        // Relative, because a reverse proxy may add a prefix.
-        .route("/invite", get(Redirect::permanent("invite/")))
+        .route("/invite", add_slash("invite"))
         .route(
             "/invite/invite.js",
             fixed(SCRIPT, include_str!("invite.js")),
@@ -41,7 +40,13 @@ async fn index(
 ) -> Response {
     let config = site.config.load();
     let domain = domain_of(caller.host(&headers), &config);
-    translated(include_str!("invite.html"), &[], domain, &headers, &config)
+    translated(
+        include_str!("invite.html"),
+        &[("domain", domain)],
+        domain,
+        &headers,
+        &config,
+    )
 }
 
 /// Returns the details of an invitation. The token is in the page's URL fragment and is sent in a
@@ -76,6 +81,7 @@ async fn details(State(site): State<Arc<Site>>, token: String) -> Response {
         "username": invite.username,
         "registers": invite.registers,
         "resetsPassword": invite.resets.is_some(),
+        "asksName": invite.resets.is_none() && site.c2s.self_service.has_names(),
         "minPasswordLength": config.modules.register.min_password_length,
         "expires": format_utc(invite.expires),
         "websocket": has_form.then_some(websocket::PATH),

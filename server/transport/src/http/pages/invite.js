@@ -1,13 +1,15 @@
 // Shows the invitation or reset link whose token is in the URL fragment, and uses it like any client (XEP-0445).
 
+import { deriveLogin, forgetLogin, passLogin, suggestAddress } from "./chat-login.js";
 import {
-  APPS, DESKTOP_APP, element, find, formatTime, input, isMobile, ownApp, prepareLoginFields, showError, showHeader, text,
+  DESKTOP_APP, find, formatTime, input, isMobile, linkTo, linkToDomain, onSubmit, ownApp, prepareFields, request, showApps,
+  showContacts, showError, showHeader, text,
 } from "./page.js";
 
 /**
  * @typedef {{uri: string, domain: string, site: string, inviter: string | null, username: string | null,
  *   registers: boolean, resetsPassword: boolean, minPasswordLength: number, expires: string, websocket: string | null,
- *   webClient: boolean, qrCode: string[] | null}} Invitation
+ *   webClient: boolean, asksName: boolean, qrCode: string[] | null}} Invitation
  * @typedef {{step: string, condition: string, text: string}} Failure
  */
 
@@ -27,31 +29,33 @@ function show(invitation) {
   else showHeader(text("invitedTo", site), "invitedIntro");
   document.title = find("#site").textContent = site;
   find("#expiry").textContent = text("expires", formatTime(invitation.expires));
+  if (domain !== document.documentElement.dataset.domain) linkToDomain(domain);
 
   // On a phone, the app creates the account and is then logged in.
   const isAppFirst = !invitation.websocket || (isMobile && !resetsPassword);
-  if (isAppFirst) find("main").prepend(find("#app"));
+  if (isAppFirst) find("#account").before(find("#app"));
   // Gajim cannot use a token (XEP-0445), and Conversations refuses a link for an account that it already has.
   const needsForm = (ownApp === DESKTOP_APP || Boolean(resetsPassword)) && Boolean(invitation.websocket);
   find("#opening").hidden = needsForm;
+  find("#logging-in").hidden = !needsForm;
   find("#app h2").textContent = text(isAppFirst ? "appHeading" : needsForm ? "appAfterwards" : "appAlternative");
   find("#open").setAttribute("href", invitation.uri);
-  find("#open").classList.toggle("primary", isAppFirst);
-  showApps();
+  // A reset link is not passed to a store, because it gives access to an existing account.
+  showApps(resetsPassword ? undefined : invitation.uri);
+  if (isAppFirst) guideThroughSteps();
   if (invitation.websocket) showForm(invitation, isAppFirst);
   if (qrCode && !isMobile) showCode(qrCode);
   find("main").hidden = false;
 }
 
-function showApps() {
-  /** @type {(href: string, label: string, className?: string) => HTMLElement} The invitation stays open in its tab. */
-  const link = (href, label, className = "") => element("a", { href, className, target: "_blank", rel: "noreferrer" }, label);
-  find("#recommended strong").textContent = ownApp.name;
-  find("#recommended .muted").textContent = text("recommended");
-  find(".actions").append(...Object.entries(ownApp.downloads).map(([store, url]) =>
-    link(url, store || text("download"), "button")));
-  find("details ul").append(...APPS.filter((app) => app !== ownApp).map(({ name, site, systems }) =>
-    element("li", {}, link(site, name), element("span", { className: "muted" }, systems))));
+/** The prominent button is that of the next step: first the store's, and after a visit there the one that opens the app. */
+function guideThroughSteps() {
+  const store = find("#recommended .button");
+  store.classList.add("primary");
+  find("#recommended .actions").onclick = () => {
+    store.classList.remove("primary");
+    find("#open").classList.add("primary");
+  };
 }
 
 /** @param {string[]} rows `1` is a dark module. */
@@ -75,13 +79,9 @@ function showForm(invitation, isAlternative) {
   Object.assign(input("username"), { value: username ?? "", readOnly: Boolean(username) });
   find(".field").classList.toggle("fixed", Boolean(username));
   if (minLength > 1) Object.assign(input("password"), { minLength, placeholder: text("passwordHint", minLength) });
-  prepareLoginFields();
-  find("form").onsubmit = async (event) => {
-    event.preventDefault();
-    input("submit").disabled = true;
-    await submit(invitation);
-    input("submit").disabled = false;
-  };
+  find("#naming").hidden = !invitation.asksName;
+  prepareFields();
+  onSubmit("form", () => submit(invitation));
   find("#account").hidden = false;
 }
 
@@ -98,14 +98,50 @@ async function submit(invitation) {
   showError("username", username ? "" : text("usernameMissing"));
   if (!username || !password || isShort) return;
 
-  const failure = await register(invitation, username, password);
+  const failure = await register(invitation, username, password, input("display-name").value.trim());
   if (failure) return showError(...explain(failure));
-  showHeader(text(resetsPassword ? "resetDone" : "done"), "address", `${username}@${domain}`);
+  const jid = `${username}@${domain}`;
+  showHeader(text(resetsPassword ? "resetDone" : "done"), "address", jid);
   for (const part of ["#account", "#phone", "#opening", "#expiry"]) find(part).hidden = true;
   document.body.classList.remove("with-code");
-  find("#app h2").textContent = text("logIn");
-  find("#web").hidden = !invitation.webClient;
+  find("#logging-in").hidden = false;
+  find("#app h2").textContent = text(invitation.webClient ? "appAlternative" : "logIn");
+  find("#recommended .actions").onclick = null;
+  showApps();
+  showNextPages("logIn");
+  carryLogin(jid, password);
   find("h1").focus();
+}
+
+/** @param {string} heading */
+function showNextPages(heading) {
+  find("#next h2").textContent = text(heading);
+  find("#next").hidden = linkTo("chat").hidden && linkTo("account").hidden;
+}
+
+/** @type {(jid: string, password: string) => void} The browser is signed in only if the user goes on in it. */
+function carryLogin(jid, password) {
+  // The web client would otherwise try the keys of the old password.
+  forgetLogin(jid);
+  suggestAddress(jid);
+  const links = document.querySelectorAll('a[data-page="chat"], a[data-page="account"]');
+  for (const link of /** @type {NodeListOf<HTMLAnchorElement>} */ (links)) {
+    link.onclick = async (event) => {
+      event.preventDefault();
+      const account = linkTo("account").hidden ? {} : await request("../account/login", { user: jid, password });
+      if (link.dataset.page === "chat") await passLogin(await deriveLogin({ jid, ...account }, password));
+      // The used link is not worth going back to, and this page has the password.
+      location.replace(link.href);
+    };
+  }
+}
+
+function showInvalid() {
+  showHeader(text("invalidTitle"), "invalid");
+  showNextPages("usedHeading");
+  showContacts();
+  find("#app").hidden = true;
+  find("#help").hidden = find("main").hidden = false;
 }
 
 /** @type {(failure: Failure) => [field: string, message: string]} */
@@ -113,14 +149,16 @@ function explain({ step, condition, text: reason }) {
   if (condition === "rejected") return ["form", reason];
   if (condition === "conflict") return ["username", text("usernameTaken")];
   if (condition === "not-acceptable" && step === "account") {
+    if (reason.includes("does not allow that username")) return ["username", text("usernameRefused")];
+    if (reason.startsWith("the display name")) return ["display-name", text("nameInvalid")];
     return /^(the|a) password/.test(reason) ? ["password", text("passwordInvalid")] : ["username", text("usernameInvalid")];
   }
   if (["item-not-found", "not-allowed"].includes(condition)) return ["form", text("invalid")];
   return ["form", text(condition ? "refused" : "unreachable")];
 }
 
-/** @type {(invitation: Invitation, username: string, password: string) => Promise<Failure | null>} */
-function register({ websocket, domain }, username, password) {
+/** @type {(invitation: Invitation, username: string, password: string, name: string) => Promise<Failure | null>} */
+function register({ websocket, domain }, username, password, name) {
   const socket = new WebSocket(new URL(`..${websocket}`, location.href).href.replace(/^http/, "ws"), "xmpp");
   /** @type {(id: string, query: string) => void} */
   const set = (id, query) => socket.send(`<iq xmlns='jabber:client' type='set' id='${id}'>${query}</iq>`);
@@ -140,7 +178,7 @@ function register({ websocket, domain }, username, password) {
       else if (step === "account") resolve(null);
       else if (step === "token") {
         const fields = `<username>${escape(username)}</username><password>${escape(password)}</password>`;
-        set("account", `<query xmlns='jabber:iq:register'>${fields}</query>`);
+        set("account", `<query xmlns='jabber:iq:register'>${fields}<nick>${escape(name)}</nick></query>`);
       }
     };
   }).finally(() => socket.close());
@@ -149,5 +187,5 @@ function register({ websocket, domain }, username, password) {
 addEventListener("hashchange", () => location.reload());
 const answer = await fetch("details", { method: "POST", body: token }).catch(() => null);
 if (answer?.ok) show(await answer.json());
-else if (answer && answer.status < 500) showHeader(text("invalidTitle"), "invalid");
+else if (answer && answer.status < 500) showInvalid();
 else showHeader(text("unreachableTitle"), "unreachable");

@@ -8,5 +8,7 @@ self.addEventListener("push", (event) => {
 self.addEventListener("notificationclick", (event) => {
   event.notification.close();
   const tabs = clients.matchAll({ type: "window", includeUncontrolled: true });
-  event.waitUntil(tabs.then(([tab]) => tab?.focus() ?? clients.openWindow(".")));
+  const isChat = (tab) => /\/(chat|web-client)\/$/.test(new URL(tab.url).pathname);
+  // The front page passes this fragment on to the web client, whatever its path.
+  event.waitUntil(tabs.then((all) => all.find(isChat)?.focus() ?? clients.openWindow("./#converse")));
 });

@@ -1,8 +1,13 @@
 // Starts Converse.js for the server that served this page. `?bosh` selects BOSH instead of WebSocket.
 import converse from "./web-client/converse.min.js";
+import { forgetLogin, suggestAddress, suggestedAddress, takeLogin } from "./web-client/chat-login.js";
 
-const server = await (await fetch(`web-client.json${location.search}`)).json();
-const here = (path) => new URL(`.${path}`, location).href;
+const NICK = "http://jabber.org/protocol/nick";
+
+let passedLogin = takeLogin();
+const here = (path) => new URL(`.${path}`, import.meta.url).href;
+const server = await (await fetch(here(`/web-client.json${location.search}`))).json();
+const texts = JSON.parse(document.documentElement.dataset.texts ?? "{}");
 const query = new URLSearchParams(location.search);
 const hasWebsocket = server.websocket && !(server.bosh && query.has("bosh"));
 // Images on other hosts load only on a click, because loading them reveals the reader to those hosts.
@@ -12,11 +17,11 @@ const ofDomain = new URLSearchParams({ domain: server.domain });
 
 // Returns the settings with which Converse.js gets its password from the account page, once the user has signed in there.
 async function signIn() {
-  const answer = await fetch("account/details");
+  const answer = await fetch(here("/account/details"));
   const account = await answer.json();
   const wantsOtherDomain = answer.ok && query.has("domain") && !account.jid.endsWith(`@${server.domain}`);
   if (answer.status === 401 || wantsOtherDomain) {
-    location.replace(`account/login?next=${query.has("bosh") ? "bosh" : "chat"}&${ofDomain}`);
+    location.replace(here(`/account/login?next=${query.has("bosh") ? "bosh" : "chat"}&${ofDomain}`));
     await new Promise(() => {});
   }
   // A local account has a password of its own.
@@ -26,11 +31,98 @@ async function signIn() {
 
 // Converse.js would request a password forever after the browser session has ended.
 function followSignOut(api) {
-  const leave = () => location.assign(`account/?stay&${ofDomain}#signed-out`);
-  api.listen.on("logout", () => fetch("account/logout", { method: "POST" }).finally(leave));
+  const leave = () => location.assign(here(`/account/?stay&${ofDomain}#signed-out`));
+  api.listen.on("logout", () => fetch(here("/account/logout"), { method: "POST" }).finally(leave));
   api.listen.on("beforeFetchLoginCredentials", (_, request) => {
     request.addEventListener("load", () => request.status === 401 && leave());
     return request;
+  });
+}
+
+// Logs in with the keys from the invitation page or the account page, and asks for the password once stored keys are outdated.
+function followLocalLogin({ api, state, session }) {
+  const { Strophe, u } = converse.env;
+  const storeKeys = async (jid, keys) => (await u.savedLoginInfo(jid)).save({ scram_keys: keys });
+  const address = passedLogin?.jid ?? suggestedAddress();
+  let isAutomatic = false;
+  api.listen.on("beforeAttemptNonPreboundSession", async (_, attempt) => {
+    const login = passedLogin;
+    passedLogin = undefined;
+    isAutomatic = attempt.automatic || Boolean(api.connection.get().reconnecting);
+    if (login?.keys) {
+      await u.setUserJID(login.jid);
+      await storeKeys(login.jid, login.keys);
+      return { credentials: { jid: login.jid, password: login.keys } };
+    }
+    // Before this point, the setting would select the account to log in to.
+    if (attempt.automatic && address) api.settings.set("jid", address);
+    return { credentials: undefined };
+  });
+  api.listen.on("connected", () => suggestAddress(""));
+  state.connfeedback.on("change:connection_status", (feedback) => {
+    if (feedback.get("connection_status") !== Strophe.Status.AUTHFAIL || !isAutomatic) return;
+    const jid = session.get("bare_jid");
+    isAutomatic = false;
+    forgetLogin(jid);
+    suggestAddress(jid);
+    storeKeys(jid, null);
+    api.listen.once("disconnected", () => {
+      api.settings.set({ jid, password: "" });
+      feedback.set({ connection_status: Strophe.Status.AUTHFAIL, message: texts.logInAgain });
+    });
+  });
+  // On a shared computer, the account page must not stay signed in.
+  api.listen.on("beforeLogout", async () => {
+    const jid = session.get("bare_jid");
+    await storeKeys(jid, null);
+    if (!server.accountPage) return;
+    const account = await fetch(here("/account/details")).then((answer) => answer.json()).catch(() => ({}));
+    if (account.jid === jid) await fetch(here("/account/logout"), { method: "POST" }).catch(console.warn);
+  });
+}
+
+// Converse.js takes names from vCards, and keeps these for good. The notification of a new nickname (XEP-0172) refreshes one.
+function followNames({ api, state }) {
+  const { Strophe } = converse.env;
+  api.listen.on("addClientFeatures", () => api.disco.own.features.add(`${NICK}+notify`));
+  const refresh = async (jid, name) => {
+    await api.waitUntil("VCardsInitialized");
+    const card = state.vcards.get(jid);
+    if (!card || (card.get("nickname") ?? "") === name) return;
+    await api.vcard.update(jid, true);
+    // Other clients change only the nickname, even if the account has a vCard.
+    if (name) card.save({ nickname: name });
+  };
+  const listen = () => api.connection.get().addHandler((message) => {
+    const nick = message.querySelector(`:scope > event > items[node="${NICK}"] nick`);
+    const from = message.getAttribute("from") ?? "";
+    if (nick && !Strophe.getResourceFromJid(from)) refresh(from, nick.textContent.trim()).catch(console.warn);
+    return true;
+  }, "http://jabber.org/protocol/pubsub#event", "message");
+  api.listen.on("connected", listen);
+  api.listen.on("reconnected", listen);
+}
+
+// Replaces the name, the logo and the links of Converse.js with those of this site.
+function showSite({ api }) {
+  const { html } = converse.env;
+  const showing = (id) => class extends HTMLElement {
+    connectedCallback() {
+      this.replaceChildren(document.getElementById(id)?.content.cloneNode(true) ?? "");
+      const account = this.querySelector('[data-page="account"]');
+      if (account && query.has("domain")) account.search = ofDomain;
+      if (server.guests) this.querySelectorAll("a").forEach((link) => (link === account ? link.remove() : link.removeAttribute("href")));
+    }
+  };
+  api.elements.define("converse-brand-logo", showing("site-brand"));
+  api.elements.define("converse-controlbox-navbar", showing("site-bar"));
+  api.elements.define("converse-about-modal", class extends HTMLElement {});
+  // The default footer loads images from the Converse.js website, which would see every visitor.
+  api.elements.define("converse-footer", class extends HTMLElement {});
+  api.elements.define("converse-user-profile", class extends api.elements.registry["converse-user-profile"] {
+    render() {
+      return html`<converse-controlbox-navbar></converse-controlbox-navbar>${super.render()}`;
+    }
   });
 }
 
@@ -43,7 +135,7 @@ async function enablePush({ api }) {
   const field = (answer, name) => answer.querySelector(`field[var="${name}"] value`).textContent;
   const info = await api.sendIQ(stx`
     <iq xmlns="jabber:client" type="get" to="${gateway}"><query xmlns="http://jabber.org/protocol/disco#info"/></iq>`);
-  await navigator.serviceWorker.register("push-worker.js");
+  await navigator.serviceWorker.register(here("/push-worker.js"));
   const { pushManager } = await navigator.serviceWorker.ready;
   const subscription = await pushManager.subscribe({ userVisibleOnly: true, applicationServerKey: field(info, "vapid") });
   api.listen.once("logout", () => subscription.unsubscribe());
@@ -65,9 +157,10 @@ async function enablePush({ api }) {
 converse.plugins.add("meerkat", {
   async initialize() {
     const { api } = this._converse;
-    // The default footer loads images from the Converse.js website, which would see every visitor.
-    api.elements.define("converse-footer", class extends HTMLElement {});
+    showSite(this._converse);
     if (server.singleSignOn) followSignOut(api);
+    else if (!server.guests) followLocalLogin(this._converse);
+    if (!server.guests) followNames(this._converse);
     if (!server.push || server.guests || !("PushManager" in window)) return;
     const enable = () => {
       if (Notification.permission === "granted" && api.connection.connected()) enablePush({ api }).catch(console.warn);
@@ -79,7 +172,6 @@ converse.plugins.add("meerkat", {
   },
 });
 
-document.title = server.domain;
 converse.initialize({
   assets_path: here("/web-client"),
   sounds_path: here("/web-client/sounds/"),
@@ -96,6 +188,7 @@ converse.initialize({
   xmpp_providers_url: "",
   render_media: ownHosts,
   embed_3rd_party_media_players: false,
+  show_client_info: false,
   whitelisted_plugins: ["meerkat"],
   ...(server.guests && { authentication: "anonymous", jid: server.domain, auto_login: true }),
   ...(server.singleSignOn && (await signIn())),

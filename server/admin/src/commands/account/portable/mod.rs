@@ -26,8 +26,8 @@ const PAGE: usize = 50;
 #[derive(Clone, Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct ExportDomain {
-    /// The domain whose accounts are exported
-    #[arg(long)]
+    /// The domain whose accounts are exported [default: the only domain]
+    #[arg(long, default_value = args::ONLY_DOMAIN, hide_default_value = true)]
     pub domain: String,
     /// Adapt the files to a server that deviates from XEP-0227
     #[arg(long = "for", value_name = "SERVER", value_enum)]
@@ -61,6 +61,9 @@ pub enum ExportEvent {
 #[derive(Default, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub struct ExportSummary {
+    /// The exported domain. Empty in the response of an older server.
+    #[serde(default)]
+    pub domain: String,
     /// The data in the documents.
     pub exported: BTreeMap<String, u64>,
     /// The data that the format or the importing server cannot carry.
@@ -91,7 +94,10 @@ pub(super) async fn export<'a>(
         is_for_ejabberd: arguments.dialect == Some(ExportDialect::Ejabberd),
         events,
         xml: Vec::new(),
-        summary: ExportSummary::default(),
+        summary: ExportSummary {
+            domain: domain.clone(),
+            ..ExportSummary::default()
+        },
     };
     let mut accounts = AccountPager::new(router.store(), &domain);
     while let Some(listed) = accounts.next().await? {

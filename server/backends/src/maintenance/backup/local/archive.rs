@@ -10,7 +10,9 @@ use std::path::{Component, Path, PathBuf};
 use tar::{Archive, Builder, EntryType, Header};
 
 use super::copying;
-use crate::maintenance::backup::{ArchiveError, COLD, DATABASE, TLS, UPLOADS};
+use crate::maintenance::backup::{
+    ArchiveError, COLD, CONFIGURATION, CREATED, DATABASE, TLS, UPLOADS,
+};
 
 const BLOCK_BYTES: usize = 512;
 /// tar(1) pads an archive to a whole record. The padding is read so that the writer does not get a
@@ -115,7 +117,8 @@ fn is_in_layout(name: &Path) -> bool {
         name.parent()
             .is_some_and(|parent| parent.starts_with(folder))
     };
-    name == Path::new(DATABASE) || [UPLOADS, COLD, TLS].iter().any(is_below)
+    let files = [DATABASE, CONFIGURATION, CREATED].map(Path::new);
+    files.contains(&name) || [UPLOADS, COLD, TLS].iter().any(is_below)
 }
 
 /// A reader that detects the end of the input, which the library accepts in place of the end

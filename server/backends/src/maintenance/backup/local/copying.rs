@@ -144,7 +144,8 @@ pub fn write_file(source: &mut impl Read, to: &Path) -> Result<u64, CopyError> {
     }
 }
 
-fn create_dir(folder: &Path) -> Result<(), CopyError> {
+/// Creates a private directory and its parents, unless it exists.
+pub fn create_dir(folder: &Path) -> Result<(), CopyError> {
     DirBuilder::new()
         .recursive(true)
         .mode(0o700)

@@ -2,6 +2,7 @@
 
 mod archive;
 mod copying;
+mod daily;
 mod restore;
 mod save;
 

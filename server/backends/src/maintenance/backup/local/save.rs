@@ -71,7 +71,7 @@ impl LocalData {
 
     /// Copies everything but the uploads into a directory, and returns the uploads that the copy
     /// refers to.
-    async fn snapshot(
+    pub(super) async fn snapshot(
         &self,
         folder: &Path,
         with_files: bool,
@@ -121,7 +121,7 @@ fn copy_blobs(
 
 /// Calls `save` with the relative path of each blob on disk. `save` returns the size, or `None` for
 /// a missing file.
-fn each_blob<E>(
+pub(super) fn each_blob<E>(
     places: &[BlobLocation],
     mut save: impl FnMut(&Path) -> Result<Option<u64>, E>,
 ) -> Result<FileTotals, E> {

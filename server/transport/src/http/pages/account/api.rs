@@ -2,6 +2,8 @@
 
 use axum::body::Bytes;
 use axum::response::Response;
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD as BASE64;
 use meerkat_base::task::Task;
 use meerkat_services::access::Revocation;
 use meerkat_services::access::sign_in::{BROWSER_LIFETIME, BrowserSession, SignInError};
@@ -14,7 +16,7 @@ use super::error::PageError;
 use super::visit::{SESSION_COOKIE, Visit};
 use crate::http::pages::{JSON, page, web_client_dir};
 
-type Answer = Result<Response, PageError>;
+pub type Answer = Result<Response, PageError>;
 
 /// Signs in with `user`, which is a JID or its localpart, and `password`.
 pub async fn sign_in(visit: Visit, body: Bytes) -> Answer {
@@ -38,8 +40,17 @@ pub async fn sign_in(visit: Visit, body: Bytes) -> Answer {
     let cookie = visit.limit_failures(&jid, check).await.inspect_err(
         |reason| tracing::info!(peer = %visit.peer.address, %jid, %reason, "a sign-in failed"),
     )?;
-    let mut response = reply(&json!({}));
-    replace_session(&visit, &mut response, Some(&cookie)).await?;
+    signed_in(&visit, &jid, &cookie).await
+}
+
+/// Sets the cookie of a new session. With the returned parameters, the page can derive the keys of
+/// the web client's login from the password, so that the web client never has the password.
+pub async fn signed_in(visit: &Visit, jid: &BareJid, cookie: &str) -> Answer {
+    let scram = visit.access().scram_parameters(jid).await?.map(|it| {
+        json!({ "hash": it.hash.name(), "salt": BASE64.encode(it.salt), "iterations": it.iterations })
+    });
+    let mut response = reply(&json!({ "jid": jid, "scram": scram }));
+    replace_session(visit, &mut response, Some(cookie)).await?;
     Ok(response)
 }
 
@@ -102,8 +113,15 @@ pub async fn details(visit: Visit) -> Answer {
     let push = (clients.push.iter())
         .filter(|it| clients.sessions.iter().all(|(_, own)| *own != it.resource))
         .map(|it| json!({ "id": it.id, "name": it.resource, "push": it.service.as_str() }));
+    let (config, self_service) = (&visit.config, &visit.site.c2s.self_service);
     Ok(reply(&json!({
         "jid": jid,
+        // The devices must be revocable even if the name cannot be read.
+        "name": self_service.name(&jid).await.ok(),
+        "admin": config.may_use_admin_site(&jid),
+        "allowed": self_service.allowed(&jid)?,
+        "minPasswordLength": config.modules.register.min_password_length,
+        "passwordEndsAccess": config.auth.password_change_ends_access,
         "passwords": visit.config.uses_single_sign_on(&jid).then_some(passwords),
         "browsers": browsers,
         "devices": Vec::from_iter(devices.chain(sessions).chain(push)),
@@ -155,12 +173,12 @@ async fn revoke_any(
     (revocation.await).unwrap_or_else(|_| Err(StoreError::server_stopped()))
 }
 
-fn field(body: &[u8], name: &str) -> Result<String, PageError> {
+pub fn field(body: &[u8], name: &str) -> Result<String, PageError> {
     let fields: Value = serde_json::from_slice(body).unwrap_or_default();
     let value = fields[name].as_str().ok_or(PageError::Malformed)?;
     Ok(value.to_owned())
 }
 
-fn reply(value: &Value) -> Response {
+pub fn reply(value: &Value) -> Response {
     page(JSON, value.to_string())
 }

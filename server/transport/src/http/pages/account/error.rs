@@ -3,6 +3,9 @@
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
 use meerkat_services::access::sign_in::SignInError;
+use meerkat_services::accounts::AccountError;
+use meerkat_services::display_name::DisplayNameError;
+use meerkat_services::self_service::SelfServiceError;
 use meerkat_storage::StoreError;
 use serde_json::json;
 
@@ -31,8 +34,21 @@ pub enum PageError {
     TooManyAttempts,
     #[error("the account has no such device or password")]
     NotFound,
+    #[error("the confirmation is not the account's JID")]
+    Unconfirmed,
+    #[error(transparent)]
+    SelfService(SelfServiceError),
     #[error(transparent)]
     SignIn(#[from] SignInError),
+}
+
+impl From<SelfServiceError> for PageError {
+    fn from(error: SelfServiceError) -> PageError {
+        match error {
+            SelfServiceError::SignIn(error) => PageError::SignIn(error),
+            error => PageError::SelfService(error),
+        }
+    }
 }
 
 impl From<StoreError> for PageError {
@@ -73,7 +89,25 @@ impl PageError {
             SignIn(SignInError::TooManyPasswords) => (StatusCode::CONFLICT, "tooManyPasswords"),
             SignIn(SignInError::BadName) => (StatusCode::BAD_REQUEST, "usernameMissing"),
             SignIn(SignInError::Upgrading) => (StatusCode::SERVICE_UNAVAILABLE, "upgrading"),
+            SignIn(SignInError::Account(AccountError::BadPassword)) => {
+                (StatusCode::BAD_REQUEST, "passwordInvalid")
+            }
             SignIn(SignInError::Account(_)) => (StatusCode::SERVICE_UNAVAILABLE, "unavailable"),
+            PageError::Unconfirmed => (StatusCode::BAD_REQUEST, "wrongConfirmation"),
+            PageError::SelfService(error) => match error {
+                SelfServiceError::NotAllowed => (StatusCode::FORBIDDEN, "notAllowed"),
+                SelfServiceError::ShortPassword => (StatusCode::BAD_REQUEST, "passwordShort"),
+                SelfServiceError::TooManyExports => (StatusCode::TOO_MANY_REQUESTS, "exportBusy"),
+                SelfServiceError::Name(DisplayNameError::Invalid) => {
+                    (StatusCode::BAD_REQUEST, "nameInvalid")
+                }
+                SelfServiceError::Name(DisplayNameError::Refused(_)) => {
+                    (StatusCode::CONFLICT, "refused")
+                }
+                SelfServiceError::Name(DisplayNameError::Unavailable)
+                | SelfServiceError::Export(_)
+                | SelfServiceError::SignIn(_) => (StatusCode::SERVICE_UNAVAILABLE, "unavailable"),
+            },
         }
     }
 

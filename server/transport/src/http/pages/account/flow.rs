@@ -21,11 +21,10 @@ use super::api::replace_session;
 use super::error::PageError;
 use super::show;
 use super::visit::Visit;
+use crate::http::pages::web_client_page;
 use crate::http::response::set;
 
 const FLOW_COOKIE: &str = "meerkat-sign-in";
-/// The values of the parameter `next`, each with the path to which the user returns.
-const TARGETS: [(&str, &str); 3] = [("account", "./"), ("chat", "../"), ("bosh", "../?bosh")];
 const MAX_FLOWS: usize = 4;
 
 /// Redirects the browser to the provider.
@@ -53,10 +52,15 @@ pub async fn complete(visit: Visit) -> Response {
 }
 
 async fn to_provider(visit: &Visit) -> Result<Response, PageError> {
-    let next = (visit.parameter("next")).unwrap_or_else(|| TARGETS[0].0.to_owned());
-    path_of(&next).ok_or(PageError::OtherTarget)?;
+    let next = (visit.parameter("next")).unwrap_or_else(|| "account".to_owned());
+    path_of(&next, visit).ok_or(PageError::OtherTarget)?;
     if !visit.has_provider(&visit.domain) {
-        return Ok(redirect("./?stay"));
+        let query = if next == "account" {
+            String::new()
+        } else {
+            format!("&next={next}")
+        };
+        return Ok(redirect(&format!("./?stay{query}")));
     }
     let domain = percent::encode(&visit.domain);
     // The cookie must belong to the host to which the provider returns. A proxy that hides the
@@ -80,7 +84,7 @@ async fn to_provider(visit: &Visit) -> Result<Response, PageError> {
     Ok(response)
 }
 
-async fn redeem(visit: &Visit, begun: Option<&(Flow, &str)>) -> Result<Response, PageError> {
+async fn redeem(visit: &Visit, begun: Option<&(Flow, String)>) -> Result<Response, PageError> {
     let (flow, path) = begun.ok_or(PageError::State)?;
     // RFC 9207 section 2.4.
     let issuer = visit.parameter("iss");
@@ -130,7 +134,7 @@ fn begun_flows(visit: &Visit) -> impl Iterator<Item = &str> {
 }
 
 /// Returns the flow of a cookie that has not expired, and the path to which it leads.
-fn flow_of(cookie: &str, visit: &Visit) -> Option<(Flow, &'static str)> {
+fn flow_of(cookie: &str, visit: &Visit) -> Option<(Flow, String)> {
     let [_, time, next, domain] = Vec::from_iter(cookie.splitn(4, '.'))[..] else {
         return None;
     };
@@ -148,11 +152,19 @@ fn flow_of(cookie: &str, visit: &Visit) -> Option<(Flow, &'static str)> {
         nonce: derive("nonce"),
         verifier: derive("verifier"),
     };
-    Some((flow, path_of(next)?))
+    Some((flow, path_of(next, visit)?))
 }
 
-fn path_of(target: &str) -> Option<&'static str> {
-    Some(TARGETS.iter().find(|(name, _)| *name == target)?.1)
+/// Returns the path to which the user returns, for a value of the parameter `next`.
+fn path_of(target: &str, visit: &Visit) -> Option<String> {
+    let chat = web_client_page(&visit.config);
+    Some(match target {
+        "account" => "./".to_owned(),
+        "admin" => "../admin/".to_owned(),
+        "chat" => format!("../{chat}/"),
+        "bosh" => format!("../{chat}/?bosh"),
+        _ => return None,
+    })
 }
 
 fn redirect(url: &str) -> Response {

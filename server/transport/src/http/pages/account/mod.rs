@@ -1,4 +1,4 @@
-//! The account page, on which users see and revoke their devices, and create app passwords.
+//! The account page, on which users manage their account, their devices and their app passwords.
 //!
 //! Its cookies are `HttpOnly` and `SameSite=Lax`. No response allows cross-origin reads or caching,
 //! each change needs this page's `Origin`, and redirects lead only to fixed paths and the provider.
@@ -6,23 +6,24 @@
 mod api;
 mod error;
 mod flow;
+mod self_service;
 mod visit;
 
 use std::sync::Arc;
 
 use axum::Router;
-use axum::extract::{DefaultBodyLimit, RawQuery};
+use axum::extract::DefaultBodyLimit;
 use axum::http::header;
 use axum::middleware::map_response;
-use axum::response::{Redirect, Response};
+use axum::response::Response;
 use axum::routing::{get, post};
 use meerkat_services::access::sign_in::SignInError;
 
-use super::{SCRIPT, fixed, shared_files, translated};
+use super::{SCRIPT, add_slash, fixed, shared_files, translated};
 use crate::http::Site;
 use crate::http::response::set;
 use error::PageError;
-pub(super) use visit::Visit;
+pub(super) use visit::{SESSION_COOKIE, Visit};
 
 const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; \
     base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'";
@@ -39,19 +40,22 @@ pub fn router() -> Router<Arc<Site>> {
         .route("/account/passwords", post(api::create_password))
         .route("/account/revoke", post(api::revoke))
         .route("/account/credentials", get(api::web_credentials))
+        .route("/account/name", post(self_service::set_name))
+        .route("/account/password", post(self_service::change_password))
+        .route("/account/export", post(self_service::export))
+        .route("/account/delete", post(self_service::delete))
         .route_layer(DefaultBodyLimit::max(REQUEST_BYTES))
         .route_layer(map_response(protect))
-        .route("/account", get(add_slash))
+        .route("/account", add_slash("account"))
         .route(
             "/account/account.js",
             fixed(SCRIPT, include_str!("../account.js")),
         )
+        .route(
+            "/account/self-service.js",
+            fixed(SCRIPT, include_str!("../self-service.js")),
+        )
         .merge(shared_files("/account"))
-}
-
-/// The redirect is relative, because a reverse proxy may add a prefix.
-async fn add_slash(RawQuery(query): RawQuery) -> Redirect {
-    Redirect::permanent(&query.map_or("account/".to_owned(), |query| format!("account/?{query}")))
 }
 
 async fn protect(mut response: Response) -> Response {

@@ -1,4 +1,7 @@
-//! `meerkatctl stat ...`: the counts that MongooseIM reports. Its "online users" are sessions.
+//! `meerkatctl stat ...`: the counts that MongooseIM reports, whose "online users" are sessions,
+//! and `usage`.
+
+mod usage;
 
 use std::fmt;
 
@@ -23,11 +26,14 @@ pub enum StatCommand {
     GlobalStats {},
     /// Count the accounts and sessions of a domain
     DomainStats(DomainArgs),
+    /// Count the active users of all domains, and show the size of the database and the uploads
+    Usage {},
 }
 
 pub(super) const RULES: &[Rule] = &[
     Rule::monitor("stat/globalStats", &[]),
     Rule::monitor("stat/domainStats", &[Scope("domain")]),
+    Rule::monitor("stat/usage", &[]).on_site(),
 ];
 
 /// The result of `globalStats`.
@@ -82,6 +88,7 @@ impl StatCommand {
     pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
         match self {
             Self::GlobalStats {} => to.single(global),
+            Self::Usage {} => to.single(usage::measure),
             Self::DomainStats(DomainArgs { domain }) => to.single(|admin| of_domain(admin, domain)),
         }
     }

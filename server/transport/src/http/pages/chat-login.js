@@ -1,0 +1,103 @@
+// Passes a login from the invitation page or the account page to the web client, in the same tab.
+//
+// The web client gets the SCRAM keys (RFC 5802 section 3) that it would store after a login of its own, and never the password.
+// The keys permit only XMPP logins, so they cannot sign in to the account page or to the administration.
+
+/**
+ * @typedef {{hash: string, salt: string, iterations: number}} ScramParameters
+ * @typedef {{name: string, salt: string, iter: number, ck: string, sk: string}} ScramKeys In the format of Strophe.js.
+ * @typedef {{jid: string, keys?: ScramKeys}} ChatLogin Without keys, the user enters the password again.
+ */
+
+const PENDING = "meerkat-chat-login";
+const ADDRESS = "meerkat-address";
+/** The account whose stored keys Converse.js logs in with. */
+const REMEMBERED = "conversejs-session-jid";
+/** Another tab can hold up the database. */
+const FORGET_TIMEOUT_MS = 2_000;
+/** @type {Record<string, number>} */
+const HASH_BITS = { "SHA-1": 160, "SHA-256": 256, "SHA-512": 512 };
+
+/** @type {(account: {jid: string, scram?: ScramParameters | null}, password: string) => Promise<ChatLogin>} */
+export async function deriveLogin({ jid, scram }, password) {
+  if (!scram || !isSecureContext) return { jid };
+  const { hash, iterations } = scram;
+  const [{ subtle }, encoder] = [crypto, new TextEncoder()];
+  const salt = Uint8Array.from(atob(scram.salt), (character) => character.charCodeAt(0));
+  const secret = await subtle.importKey("raw", encoder.encode(password), "PBKDF2", false, ["deriveBits"]);
+  const bits = await subtle.deriveBits({ name: "PBKDF2", hash, salt, iterations }, secret, HASH_BITS[hash] ?? 0);
+  const salted = await subtle.importKey("raw", bits, { name: "HMAC", hash }, false, ["sign"]);
+  /** @type {(label: string) => Promise<string>} */
+  const key = async (label) =>
+    btoa(String.fromCharCode(...new Uint8Array(await subtle.sign("HMAC", salted, encoder.encode(label)))));
+  const [ck, sk] = [await key("Client Key"), await key("Server Key")];
+  return { jid, keys: { name: hash, salt: scram.salt, iter: iterations, ck, sk } };
+}
+
+/** @param {ChatLogin} login Await this, and then go to the web client. */
+export async function passLogin(login) {
+  const former = rememberedAccount();
+  if (former === login.jid && !login.keys) return;
+  if (former && former !== login.jid) await forgetLogin(former);
+  withStorage(() => {
+    // The tab may have a session to resume, of another account or from before a password change.
+    sessionStorage.clear();
+    sessionStorage.setItem(PENDING, JSON.stringify(login));
+  });
+}
+
+/** @returns {ChatLogin | undefined} */
+export function takeLogin() {
+  const pending = withStorage(() => sessionStorage.getItem(PENDING));
+  withStorage(() => sessionStorage.removeItem(PENDING));
+  return pending ? JSON.parse(pending) : undefined;
+}
+
+/** @param {string} jid Deletes the web client's keys for this account, and ends its notifications. */
+export async function forgetLogin(jid) {
+  const isRemembered = rememberedAccount() === jid;
+  if (isRemembered) localStorage.removeItem(REMEMBERED);
+  const deletions = Promise.allSettled([deleteKeys(jid), isRemembered && unsubscribeFromPush()]);
+  await Promise.race([deletions, new Promise((resolve) => setTimeout(resolve, FORGET_TIMEOUT_MS))]);
+}
+
+/** @returns {string} The account of the web client in this browser, if there is one. */
+const rememberedAccount = () => withStorage(() => localStorage.getItem(REMEMBERED)) ?? "";
+
+/** @returns {string} The address with which the login forms begin. */
+export const suggestedAddress = () => rememberedAccount() || (withStorage(() => localStorage.getItem(ADDRESS)) ?? "");
+
+/** @param {string} jid An empty one ends the suggestion. */
+export function suggestAddress(jid) {
+  withStorage(() => (jid ? localStorage.setItem(ADDRESS, jid) : localStorage.removeItem(ADDRESS)));
+}
+
+/** @type {(jid: string) => Promise<unknown>} Converse.js has one object store for each account. */
+const deleteKeys = (jid) => new Promise((resolve) => {
+  const opening = indexedDB.open("converse-persistent");
+  opening.onupgradeneeded = () => opening.transaction?.abort();
+  opening.onerror = resolve;
+  opening.onsuccess = () => {
+    const database = opening.result;
+    if (database.objectStoreNames.contains(jid)) {
+      const transaction = database.transaction(jid, "readwrite");
+      transaction.objectStore(jid).delete(`converse.scram-keys-${jid}`);
+      transaction.oncomplete = resolve;
+    } else resolve(null);
+    database.close();
+  };
+});
+
+async function unsubscribeFromPush() {
+  const worker = await navigator.serviceWorker.getRegistration();
+  await (await worker?.pushManager.getSubscription())?.unsubscribe();
+}
+
+/** @type {<T>(action: () => T) => T | undefined} A browser can deny a site all storage. */
+function withStorage(action) {
+  try {
+    return action();
+  } catch {
+    return undefined;
+  }
+}
