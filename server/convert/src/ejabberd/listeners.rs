@@ -296,7 +296,7 @@ fn convert_handler(handler: &Node, draft: &mut Draft) -> bool {
     match handler.text().unwrap_or_default() {
         "mod_bosh" | "mod_http_bind" => draft.http_path("bosh", &handler.name, handler),
         "ejabberd_http_ws" => draft.http_path("websocket", &handler.name, handler),
-        "mod_conversejs" => draft.note(handler, Label::Changed, "the web client is at /"),
+        "mod_conversejs" => draft.note(handler, Label::Changed, "the web client is at /chat/"),
         "mod_http_upload" | "mod_host_meta" | "mod_invites" | "ejabberd_acme"
         | "ejabberd_captcha" => {}
         other => {

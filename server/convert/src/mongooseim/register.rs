@@ -9,7 +9,7 @@ use crate::tree::Node;
 pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
     let module = host.module("mod_register");
     let timeout = host.root.get("general.registration_timeout").integer();
-    let access = host.rule(module.get("access"), "all");
+    let mut access = host.rule(module.get("access"), "all");
     // The rule also applies to changing a password and deleting an account.
     let has_self_service = module.is_set() && access.denied_users().is_some();
     draft.set("modules.register.self_service", has_self_service);
@@ -30,6 +30,12 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
         );
     }
     let is_limited = network_rule(module.get("ip_access")).convert_registration_networks(draft);
+    // Patterns have no domain, so the permission for another domain's account must not become one.
+    let own_suffix = format!("@{}", host.name);
+    access.clauses.retain(|clause| match clause {
+        (Audience::User(jid), "allow") => !jid.contains('@') || jid.ends_with(&own_suffix),
+        _ => true,
+    });
     access.convert_registration_names(draft);
     let limit = host.section("auth").get("max_users_per_domain");
     if limit.integer().is_some_and(|count| count != i64::MAX) {

@@ -332,6 +332,10 @@ fn mongooseims_differences_that_cannot_be_converted() {
                 "[[listen.c2s]]\nport = 1\ntls = {certfile = 'other.pem', verify_mode = 'none'}",
                 "other.pem, priv/ssl/missing.pem: the file",
             ),
+            (
+                "[[listen.http]]\nport = 1\nhandlers.mod_bosh = [{host = 'hidden.example', path = '/b'}]",
+                "mod_bosh[0].host: more open",
+            ),
             (optional, "set `client_certificates` here"),
         ],
     );

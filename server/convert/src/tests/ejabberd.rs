@@ -131,7 +131,7 @@ fn restrictions_without_a_counterpart_are_errors() {
             "access_future",
         ),
         (
-            "modules: {mod_register: {access: [deny: {user_regexp: adm}, allow]}}",
+            "modules: {mod_register: {access: [deny: {shared_group: staff}, allow]}}",
             "mod_register.access",
         ),
         (
@@ -255,7 +255,7 @@ fn causes_of_failing_logins_are_noted() {
     .unwrap();
     result.assert_sets("modules.websocket.require_tls = false");
     result.assert_notes("auth.ldap.ca: action needed");
-    result.assert_notes("listen.http: stricter");
+    result.assert_notes("listen.http: action needed");
 }
 
 #[test]

@@ -229,3 +229,85 @@ access: {in: {out: deny, all: allow}, max_user_sessions: {all: 3}}";
         .unwrap()
         .assert_sets("general.hosts = ['a.example', 'b.example']");
 }
+
+#[test]
+fn rooms_keep_their_own_retention() {
+    let rooms =
+        "Component 'c.a.example' 'muc' modules_enabled = {'muc_mam'} muc_log_expires_after = '30d'";
+    assert_each_sets(
+        prosody::BASE,
+        &[
+            (
+                rooms,
+                "modules = {mam.retention_days = 7, muc.retention_days = 30}",
+            ),
+            (
+                &format!(
+                    "{rooms} VirtualHost 'b.example' {}",
+                    rooms.replace("a.ex", "b.ex").replace("30d", "never")
+                ),
+                "domain = [{name = 'b.example', modules.muc.retention_days = 'none'}]",
+            ),
+        ],
+    );
+}
+
+#[test]
+fn denial_of_other_servers_matters_only_where_they_have_access() {
+    let with = |more: &str| {
+        format!(
+            "{}  clean: [deny: spam, allow]\nacl: {{spam: {{server_glob: '*.bad', user: x@evil.example}}}}\n{more}",
+            ejabberd::BASE
+        )
+    };
+    let local = "modules: {mod_http_upload: {access: clean}, mod_roster: {access: clean}, mod_muc: {access_create: clean}}";
+    assert!(!convert(&with(local)).unwrap().toml.contains("creators"));
+    convert(&with(&format!(
+        "acl: {{spam: {{server_regexp: '^spam'}}}}\n{local}"
+    )))
+    .unwrap();
+    assert_refused(
+        &with(&format!("acl: {{spam: {{server_regexp: '^b'}}}}\n{local}")),
+        "upload.access",
+    );
+
+    let rooms = "modules: {mod_muc: {access: clean}}";
+    assert_refused(&with(rooms), "mod_muc.access");
+    assert_refused(
+        &with(&format!("s2s_access: clean\n{rooms}")),
+        "mod_muc.access",
+    );
+    convert(&with(&format!(
+        "s2s_access: [deny: spam, deny: {{server: evil.example}}, allow]\n{rooms}"
+    )))
+    .unwrap();
+
+    let mongooseim = format!(
+        "{}banned = [{{server = 'evil.example', match = 'all'}}]\n",
+        mongooseim::BASE
+    );
+    convert(&mongooseim).unwrap();
+    assert_refused(
+        &format!("{mongooseim}[modules.mod_muc]\naccess = 'clients'"),
+        "mod_muc.access",
+    );
+    let with_type = mongooseim.replace("[general]", "[general]\nhost_types = ['t']");
+    assert_refused(&with_type, "listen.c2s[0].access");
+}
+
+#[test]
+fn encryption_policy_is_an_error_only_if_it_rejects_messages() {
+    let base = format!(
+        "{}e2e_policy_whitelist = {{}} e2e_policy_message_required_chat = 'No' ",
+        prosody::BASE
+    );
+    convert(&format!("{base}e2e_policy_chat = 'required'")).unwrap();
+    let loaded = format!("{base}modules_enabled = {{'e2e_policy'}} ");
+    convert(&loaded)
+        .unwrap()
+        .assert_notes("e2e_policy: lost: the sender");
+    assert_refused(
+        &format!("{loaded}e2e_policy_muc = 'required'"),
+        "e2e_policy_muc: Meerkat cannot",
+    );
+}

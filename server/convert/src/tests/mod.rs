@@ -1,5 +1,6 @@
 //! Tests of whole conversions, from text to validated settings.
 
+mod defaults;
 mod dialects;
 mod domains;
 mod ejabberd;
@@ -7,9 +8,11 @@ mod features;
 mod lua;
 mod malformed;
 mod mongooseim;
+mod names;
 mod notes;
 mod privacy;
 mod prosody;
+mod unread;
 
 use std::path::Path;
 

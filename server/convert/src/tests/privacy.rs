@@ -126,7 +126,6 @@ fn other_differences_ask_for_attention() {
                 "host_config: {b.example: {define_keyword: {MODE: never}}}",
                 "define_keyword: action needed",
             ),
-            ("modules: {mod_pubsub: {}}", "names the publisher"),
             (
                 "modules: {Elixir.Doorman: {}}",
                 "Doorman: lost: unknown module",

@@ -248,11 +248,11 @@ fn code_and_restrictions_are_errors() {
 #[test]
 fn patterns_for_names_matter_only_with_registration() {
     let closed =
-        with("modules_enabled = {'block_registrations'}; block_registrations_matching = {'^root'}");
+        with("modules_enabled = {'block_registrations'}; block_registrations_matching = {'%b()'}");
     convert(&closed).unwrap();
     assert_refused(
         &format!("allow_registration = true\n{closed}"),
-        "block_registrations_matching: Meerkat cannot",
+        "block_registrations_matching[0]: this restriction",
     );
 }
 
