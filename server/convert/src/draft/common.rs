@@ -348,12 +348,26 @@ impl Draft {
 
     /// Checks an option that starts archiving only when a client first uses the archive.
     pub fn archive_on_request(&mut self, option: &Node) {
-        if option.flag() {
+        if option.flag() && self.get("modules.mam.default") != Some(&"never".into()) {
             self.note(
                 option,
                 Label::LessPrivate,
                 "`modules.mam.default` also applies to accounts that never use their archives",
             );
+        }
+    }
+
+    /// Notes the features that MongooseIM and ejabberd have only with a module.
+    pub fn require_core_modules(&mut self, is_loaded: impl Fn(&str) -> bool) {
+        for (module, feature) in [
+            ("mod_roster", "rosters"),
+            ("mod_disco", "service discovery"),
+        ] {
+            if !is_loaded(module) {
+                let message =
+                    format!("Meerkat always has {feature}, although {module} was not loaded");
+                self.note_setting("modules", Label::MoreOpen, &message);
+            }
         }
     }
 

@@ -208,7 +208,13 @@ fn convert_proxy(host: &Host<'_>, module: &Node, draft: &mut Draft) {
         .require_local("use the proxy", draft);
     let (rate, _) = super::listeners::shaper(host, module, draft);
     draft.set_some("modules.proxy.bytes_per_second", rate);
-    draft.set_some("modules.proxy.ip", module.get("ip").text());
+    let ip = module.get("ip").text();
+    draft.set("modules.proxy.ip", ip.unwrap_or("0.0.0.0"));
+    if ip.is_none() {
+        let message =
+            "the proxy listens on all IPv4 addresses, not only on that of the machine's name";
+        draft.note_setting("modules.proxy.ip", Label::Changed, message);
+    }
     draft.set_some("modules.proxy.port", module.get("port").integer());
     draft.set_some(
         "modules.proxy.host",

@@ -150,6 +150,11 @@ fn convert_apis(listener: &Node, apis: &[&Node], mut entry: Entry, draft: &mut D
             "callers need credentials, or an entry in `without_password_from`",
         );
     }
+    if serves.contains(&"console") {
+        let message = "the listener of the GraphQL admin API also serves Meerkat's own API and web \
+                       console, to the same callers";
+        draft.note_setting("listen.admin", Label::Changed, message);
+    }
     if !serves.is_empty() {
         draft.push("listen.admin", entry.with("serves", serves));
     }

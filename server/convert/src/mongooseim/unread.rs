@@ -8,6 +8,12 @@ const MESSAGE_FORMATS: &str = "mam_message_xml mam_message_eterm mam_message_com
 pub const UNREAD: UnreadKeys = UnreadKeys {
     conditional: &[
         (
+            "archive_chat_markers",
+            is_false,
+            Label::LessPrivate,
+            "receipts and chat markers are archived, which shows when each message was read",
+        ),
+        (
             "mod_smart_markers",
             |module, _| module.get("keep_private").flag(),
             Label::LessPrivate,

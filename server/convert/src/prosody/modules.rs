@@ -166,7 +166,6 @@ fn convert_archive(host: &Host<'_>, draft: &mut Draft) {
     if !draft.enable("mam", has_archive) {
         return;
     }
-    draft.archive_on_request(host.option("mam_smart_enable"));
     draft.set(
         "modules.mam.default",
         match host.option("default_archive_policy").text() {
@@ -175,6 +174,7 @@ fn convert_archive(host: &Host<'_>, draft: &mut Draft) {
             Some(policy) => policy,
         },
     );
+    draft.archive_on_request(host.option("mam_smart_enable"));
     draft.optional_limit(
         "modules.mam.retention_days",
         host.retention_days("archive_expires_after"),

@@ -28,6 +28,12 @@ const SERVICES: [(&str, Option<i64>, &str, Option<&str>); 8] = [
     ("https", Some(5281), "http", Some("direct")),
 ];
 
+/// The entries of `limits`, with our section and the default of `mod_limits` in bytes per second.
+const RATES: [(&str, &str, i64); 2] = [("c2s", "limits", 10 << 10), ("s2sin", "s2s", 30 << 10)];
+const BURST_SECONDS: i64 = 2;
+/// The smallest burst that Meerkat accepts.
+const MIN_BURST_BYTES: i64 = 10_000;
+
 /// `all` has the hosts and the components.
 pub(super) fn convert(global: &Host<'_>, all: &[Host<'_>], directory: &Path, draft: &mut Draft) {
     let client_certificates = super::auth::convert_client_certificates(all, directory, draft);
@@ -167,17 +173,18 @@ fn convert_limits(global: &Host<'_>, all: &[Host<'_>], draft: &mut Draft) {
     if all.iter().filter(|host| host.has("limits")).count() == 0 {
         return draft.ignore(global.option("limits"));
     }
-    for (theirs, ours) in [("c2s", "limits"), ("s2sin", "s2s")] {
+    for (theirs, ours, default) in RATES {
         let limit = global.option("limits").child(theirs);
-        if let Some(rate) = limit.get("rate").parse(parse_rate) {
+        let own_rate = limit.get("rate").parse(parse_rate);
+        if let Some(rate) = own_rate.or((!limit.is_set()).then_some(default)) {
             // Prosody ignores a burst that is not a time.
             limit.get("burst").consume();
-            let burst = limit
-                .get("burst")
-                .period()
-                .map(|seconds| seconds.saturating_mul(rate));
+            let burst = match limit.get("burst").period() {
+                Some(seconds) => seconds.saturating_mul(rate),
+                None => rate.saturating_mul(BURST_SECONDS).max(MIN_BURST_BYTES),
+            };
             draft.set(&format!("{ours}.bytes_per_second"), rate);
-            draft.set_some(&format!("{ours}.burst_bytes"), burst);
+            draft.set(&format!("{ours}.burst_bytes"), burst);
         }
     }
 }

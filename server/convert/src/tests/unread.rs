@@ -145,6 +145,12 @@ fn mongooseim_options_need_attention_if_they_restrict() {
         super::mongooseim::BASE,
         &[
             (
+                "[modules.mod_mam.pm]\narchive_chat_markers = VALUE",
+                "archive_chat_markers",
+                "false",
+                "true",
+            ),
+            (
                 "[modules.mod_smart_markers]\nkeep_private = VALUE",
                 "mod_smart_markers",
                 "true",
@@ -280,4 +286,39 @@ fn prosody_tls_switches_are_converted() {
     ))
     .unwrap();
     assert!(!result.toml.contains("min_version"), "{}", result.toml);
+}
+
+#[test]
+fn archiving_on_request_needs_attention_only_if_messages_are_archived_by_default() {
+    let source = "modules_enabled = {'mam'} mam_smart_enable = true default_archive_policy = VALUE";
+    assert_value_decides(PROSODY, &[(source, "mam_smart_enable", "true", "false")]);
+}
+
+#[test]
+fn limits_that_no_key_mentions_are_kept() {
+    let limits = "limits = {c2s = {rate = '20kb/s'}} modules_enabled = {'limits'} VirtualHost 'a'";
+    convert(limits).unwrap().assert_sets(
+        "limits = {bytes_per_second = 20_000, burst_bytes = 40_000}
+         s2s = {bytes_per_second = 30_720, burst_bytes = 61_440}",
+    );
+    let proxy = convert(&format!("{EJABBERD}modules: {{mod_proxy65: {{}}}}")).unwrap();
+    proxy.assert_sets("modules.proxy.ip = '0.0.0.0'");
+    proxy.assert_notes("listens on all IPv4 addresses");
+}
+
+#[test]
+fn features_without_a_source_key_are_noted() {
+    let modules = "modules: {mod_roster: {}, VALUE: {}}";
+    assert_value_decides(EJABBERD, &[(modules, "modules", "mod_ping", "mod_disco")]);
+    let modules = "[modules.mod_disco]\n[modules.VALUE]";
+    assert_value_decides(
+        super::mongooseim::BASE,
+        &[(modules, "modules", "mod_ping", "mod_roster")],
+    );
+    if crate::draft::Draft::is_supported("[[listen.admin]]\nserves = ['graphql']") {
+        let api = "[[listen.http]]\nport = 5551
+            handlers.mongoose_graphql_handler = [{host = '_', path = '/api/graphql', schema_endpoint = 'admin'}]";
+        let result = convert(&format!("{}{api}", super::mongooseim::BASE)).unwrap();
+        result.assert_notes("also serves Meerkat's own API");
+    }
 }
