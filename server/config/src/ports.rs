@@ -62,6 +62,10 @@ pub fn configured_ports(config: &Config, is_in_cluster: bool) -> Vec<ConfiguredP
         add(PortKind::C2s, index, at.ip, at.port, PortNeed::Required);
     }
     for (index, at) in listen.http.iter().enumerate() {
+        // A shared port is bound once, and is listed under its client listener.
+        if listen.shared_ports().any(|shared| shared.http == index) {
+            continue;
+        }
         let need = need_if(at.redirect, PortNeed::Awaited);
         add(PortKind::Http, index, at.ip, at.port, need);
     }

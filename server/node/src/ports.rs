@@ -8,7 +8,8 @@ use std::time::Duration;
 use meerkat_base::rate_limit::token_bucket::Rate;
 use meerkat_base::task::{RuntimeThread, Task};
 use meerkat_config::{
-    AdminListener, Config, HttpListener, HttpTls, Limit, Listen, Network, S2sTls, TlsMode,
+    AdminListener, Config, HttpListener, HttpTls, Limit, Listen, Network, S2sTls, SharedListeners,
+    TlsMode,
 };
 use meerkat_net::open_files::Budget;
 use meerkat_services::turn::{Listening as TurnListening, Turn};
@@ -16,6 +17,7 @@ use meerkat_transport::admission::pacing::AcceptPacing;
 use meerkat_transport::admission::reserve::Reserve;
 use meerkat_transport::c2s::ListenerRate;
 use meerkat_transport::listener::{AcceptedConnection, Listener};
+use meerkat_transport::shared_port::SharedPort;
 use meerkat_transport::socks5;
 use meerkat_transport::turn::{self, Relay};
 use parking_lot::Mutex;
@@ -105,6 +107,10 @@ impl Ports<'_> {
     fn open_c2s(&self) -> Result<Vec<(SocketAddr, TlsMode)>, StartError> {
         let mut addresses = Vec::new();
         for (index, at) in self.config.listen.c2s.iter().enumerate() {
+            if let Some(shared) = self.config.listen.shared_ports().find(|it| it.c2s == index) {
+                addresses.push((self.open_shared(shared)?, at.tls));
+                continue;
+            }
             let mut listener = self.bind(
                 format!("listen.c2s[{index}].port"),
                 SocketAddr::new(at.ip, at.port),
@@ -119,10 +125,7 @@ impl Ports<'_> {
             addresses.push((listener.address, tls));
             let c2s = self.node.c2s.clone();
             let certificates = at.client_certificates;
-            let rate = ListenerRate {
-                bytes_per_second: at.bytes_per_second,
-                burst_bytes: at.burst_bytes,
-            };
+            let rate = ListenerRate::of(at);
             self.spawn(
                 "c2s listener",
                 listener,
@@ -133,6 +136,30 @@ impl Ports<'_> {
         Ok(addresses)
     }
 
+    /// Opens the one socket of a client listener and an HTTP listener. It stays open for as long as
+    /// the HTTP listeners do, and refuses clients from the start of a drain.
+    fn open_shared(&self, shared: SharedListeners) -> Result<SocketAddr, StartError> {
+        let (listen, node) = (&self.config.listen, self.node);
+        let (c2s, http) = (&listen.c2s[shared.c2s], &listen.http[shared.http]);
+        let closing = &node.http_closing;
+        let port = SharedPort::new(
+            (node.c2s.clone(), c2s),
+            (node.http.clone(), http),
+            closing.subscribe(),
+        );
+        let listener = self.bind(
+            format!("listen.c2s[{}].port", shared.c2s),
+            SocketAddr::new(c2s.ip, c2s.port),
+            c2s.backlog.max(http.backlog),
+            port.max_unidentified(),
+            &c2s.proxy_protocol_from,
+        )?;
+        let (address, rate) = (listener.address, c2s.connections_per_second);
+        let serve = move |connection| port.clone().serve(connection);
+        self.spawn_until(closing, "c2s listener", listener, rate, serve);
+        Ok(address)
+    }
+
     fn open_http(
         &self,
         unbound: &Arc<Mutex<Vec<SocketAddr>>>,
@@ -140,6 +167,10 @@ impl Ports<'_> {
         let mut addresses = Vec::new();
         for (index, at) in self.config.listen.http.iter().enumerate() {
             let address = SocketAddr::new(at.ip, at.port);
+            if self.config.listen.shared_ports().any(|it| it.http == index) {
+                addresses.push((address, at.tls));
+                continue;
+            }
             let key = format!("listen.http[{index}].port");
             let bound = self.bind(
                 key,

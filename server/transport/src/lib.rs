@@ -14,5 +14,6 @@ pub mod http;
 pub mod listener;
 mod overload;
 pub mod s2s;
+pub mod shared_port;
 pub mod socks5;
 pub mod turn;

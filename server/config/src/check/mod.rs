@@ -235,6 +235,31 @@ impl Check<'_> {
                 None => seen.push(port),
             }
         }
+        // These keys apply before the protocol of a connection is known.
+        for shared in config.listen.shared_ports() {
+            let (c2s, http) = (
+                &config.listen.c2s[shared.c2s],
+                &config.listen.http[shared.http],
+            );
+            let has_all =
+                |one: &[_], other: &[_]| other.iter().all(|network| one.contains(network));
+            let (one, other) = (&c2s.proxy_protocol_from, &http.proxy_protocol_from);
+            for (key, is_same) in [
+                (
+                    "proxy_protocol_from",
+                    has_all(one, other) && has_all(other, one),
+                ),
+                (
+                    "connections_per_second",
+                    c2s.connections_per_second == http.connections_per_second,
+                ),
+            ] {
+                if !is_same {
+                    let wanted = "the same value as in the client listener that shares this port";
+                    self.malformed(&format!("listen.http[{}].{key}", shared.http), wanted);
+                }
+            }
+        }
     }
 
     fn auth(&mut self, config: &Config) {

@@ -44,6 +44,20 @@ pub fn client_address(request: &Parts) -> IpAddr {
 }
 
 impl Caller {
+    pub fn new(
+        address: SocketAddr,
+        tls: Option<TlsInfo>,
+        listener: Arc<HttpListener>,
+        permit: Permit,
+    ) -> Arc<Caller> {
+        Arc::new(Caller {
+            peer: WebPeer { address, tls },
+            listener,
+            permit: Some(permit).into(),
+            upgraded: None.into(),
+        })
+    }
+
     pub fn is_proxy(&self) -> bool {
         self.trusts(self.peer.address.ip())
     }

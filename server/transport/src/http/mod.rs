@@ -21,6 +21,7 @@ mod upload;
 mod websocket;
 
 use std::collections::BTreeSet;
+use std::net::SocketAddr;
 use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
@@ -36,6 +37,7 @@ use hyper_util::service::TowerToHyperService;
 use meerkat_base::future::Fut;
 use meerkat_config::{Config, HttpListener, HttpTls, UrlPath};
 use meerkat_net::socket::Socket;
+use meerkat_net::tls::PendingHandshake;
 use meerkat_services::acme::Acme;
 use meerkat_services::uploads::Uploads;
 use meerkat_telemetry::metrics::Metrics;
@@ -43,8 +45,8 @@ use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::sync::watch;
 use tokio_rustls::server::TlsStream;
 
-use crate::admission::Admission;
-use crate::c2s::{C2s, WebPeer};
+use crate::admission::{Admission, Permit};
+use crate::c2s::C2s;
 use crate::listener::AcceptedConnection;
 use caller::Caller;
 pub use caller::client_address;
@@ -57,7 +59,7 @@ pub use response::NO_SCRIPTS;
 const HEADER_BYTES: usize = 16 << 10;
 const HEADERS: usize = 64;
 /// Timeout for the TLS handshake.
-const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(15);
+pub(crate) const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// The state that all HTTP connections share.
 pub struct Http {
@@ -66,6 +68,8 @@ pub struct Http {
     admission: Admission,
     /// Separate again, so that the public can lock out neither administrators nor backends.
     admin_admission: Admission,
+    /// For the connections of shared ports, until their protocol is known.
+    unidentified_admission: Admission,
     metrics: Arc<Metrics>,
     site: Arc<Site>,
     router: Router,
@@ -140,6 +144,7 @@ impl Http {
             c2s,
             admission: Admission::new(config),
             admin_admission: Admission::new(config),
+            unidentified_admission: Admission::new(config),
             metrics,
             site,
             router,
@@ -157,6 +162,15 @@ impl Http {
     pub fn reload(&self, config: &Config) {
         self.admission.reload(config);
         self.admin_admission.reload(config);
+        self.unidentified_admission.reload(config);
+    }
+
+    pub(crate) fn admission(&self) -> &Admission {
+        &self.admission
+    }
+
+    pub(crate) fn unidentified_admission(&self) -> &Admission {
+        &self.unidentified_admission
     }
 
     /// Returns the limits on the connections and failed logins of the admin listeners.
@@ -220,32 +234,56 @@ impl Http {
         else {
             return;
         };
-        let caller = |tls| {
-            Arc::new(Caller {
-                peer: WebPeer { address: peer, tls },
-                listener: settings.clone(),
-                permit: Some(permit).into(),
-                upgraded: None.into(),
-            })
+        if settings.tls == HttpTls::Direct {
+            return self
+                .serve_https(stream.into(), peer, permit, settings, router, stopping)
+                .await;
+        }
+        let caller = Caller::new(peer, None, settings, permit);
+        let served = self.serve_requests(stream, caller, router, Socket::Plain, stopping);
+        if let Err(error) = served.await {
+            tracing::debug!(%peer, %error, "HTTP connection failed");
+        }
+    }
+
+    /// Serves an admitted connection of a port that is shared with XMPP clients.
+    pub(crate) async fn serve_shared(
+        &self,
+        handshake: PendingHandshake,
+        peer: SocketAddr,
+        permit: Permit,
+        settings: Arc<HttpListener>,
+        stopping: watch::Receiver<bool>,
+    ) {
+        self.serve_https(handshake, peer, permit, settings, &self.router, stopping)
+            .await;
+    }
+
+    async fn serve_https(
+        &self,
+        handshake: PendingHandshake,
+        peer: SocketAddr,
+        permit: Permit,
+        settings: Arc<HttpListener>,
+        router: &Router,
+        stopping: watch::Receiver<bool>,
+    ) {
+        let (stream, info) = match self
+            .c2s
+            .tls
+            .accept_https(handshake, HANDSHAKE_TIMEOUT)
+            .await
+        {
+            Ok(accepted) => accepted,
+            Err(error) => return tracing::debug!(%peer, %error, "the TLS handshake failed"),
         };
-        let served = match settings.tls {
-            HttpTls::None => {
-                self.serve_requests(stream, caller(None), router, Socket::Plain, stopping)
-                    .await
-            }
-            HttpTls::Direct => match self.c2s.tls.accept_https(stream, HANDSHAKE_TIMEOUT).await {
-                Ok((stream, info)) => {
-                    let socket = |stream: TlsStream<_>| {
-                        let (stream, connection) = stream.into_inner();
-                        Socket::tls(stream, connection)
-                    };
-                    self.serve_requests(stream, caller(Some(info)), router, socket, stopping)
-                        .await
-                }
-                Err(error) => return tracing::debug!(%peer, %error, "the TLS handshake failed"),
-            },
+        let socket = |stream: TlsStream<_>| {
+            let (stream, connection) = stream.into_inner();
+            Socket::tls(stream, connection)
         };
-        if let Err(error) = served {
+        let caller = Caller::new(peer, Some(info), settings, permit);
+        let served = self.serve_requests(stream, caller, router, socket, stopping);
+        if let Err(error) = served.await {
             tracing::debug!(%peer, %error, "HTTP connection failed");
         }
     }
