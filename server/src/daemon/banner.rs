@@ -165,10 +165,14 @@ pub fn welcome(node: &Node, listening: &Listening, socket: &Path) -> String {
 
 /// Returns how the users of a domain get an account. Only the internal backend can create one.
 fn account_advice(config: &Config, domain: &str, command: &str, site: Option<String>) -> String {
+    let option = match config.general.hosts.len() {
+        1 => String::new(),
+        _ => format!(" --domain {domain}"),
+    };
     match (config.auth_backend(domain), site) {
         (AuthBackend::Internal, _) => format!(
             "Create an account (you will be prompted for a password), then log in with any XMPP client:\n  \
-             {command} account registerUser --domain {domain} --username juliet"
+             {command} account registerUser{option} --username juliet"
         ),
         (AuthBackend::Oidc, Some(site)) => {
             format!("Users sign in, and create app passwords, at {site}/account/")

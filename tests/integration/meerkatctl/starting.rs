@@ -167,6 +167,23 @@ fn check_reports_unreadable_files_and_prints_a_summary_on_a_terminal() {
 }
 
 #[test]
+fn the_first_lines_advise_an_account_only_where_one_can_be_created() {
+    let log = |hosts| {
+        ProcessServer::start_with(&[
+            ("MEERKAT__GENERAL__HOSTS", hosts),
+            ("MEERKAT__DOMAIN__0__NAME", "guests.example.org"),
+            ("MEERKAT__DOMAIN__0__AUTH__DIRECTORY", "anonymous"),
+        ])
+        .log()
+    };
+    let both = log("[\"guests.example.org\", \"localhost\"]");
+    assert!(both.contains("registerUser --domain localhost "), "{both}");
+    let guests = log("[\"guests.example.org\"]");
+    assert!(!guests.contains("registerUser"), "{guests}");
+    assert!(guests.contains("anonymously"), "{guests}");
+}
+
+#[test]
 fn the_first_lines_have_the_urls_of_the_domain() {
     let domain = ("MEERKAT__GENERAL__HOSTS", "[\"example.org\"]");
     let log = ProcessServer::start_with(&[domain]).log();
