@@ -214,6 +214,15 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: the nodes' copies of the database differ"
           runbook_url: docs/operate/runbooks.md#replicasdiffer
+      - alert: BackupFailing
+        expr: >-
+          meerkat_backup_failures > 0
+          or max without (kind) (0 < meerkat_backup_timestamp_seconds{kind="daily"} < time() - 2 * 86400)
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} fails to take its daily backup"
+          runbook_url: docs/operate/runbooks.md#backupfailing
       - alert: UnclusteredServers
         expr: meerkat_database_unclustered_servers > 0
         for: 5m

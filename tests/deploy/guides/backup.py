@@ -1,85 +1,196 @@
 #!/usr/bin/env python3
-"""Runs docs/operate/backup.md as written, on the layout of the Debian package, with SQLite and with Debian's PostgreSQL."""
+"""Runs docs/operate/backup.md as written, on the layout of the Debian package, with SQLite and with Debian's PostgreSQL.
+
+The SQLite server is created by `meerkatctl setup`, in a network with its own name server and ACME CA.
+"""
+import json
+import os
 import re
+import socket
+import ssl
+import subprocess
+import tomllib
+import urllib.request
+from datetime import date, timedelta
 from pathlib import Path
 from urllib.parse import urlsplit
 
 import sandbox
 from sandbox import shell
 
-# Like the package's unit, this runs the server as its own user and returns when it is ready.
+# isort: split
+import acme_ca
+from meerkat_tests.daemon import is_listening, spawn
+from meerkat_tests.dns import Unbound
+from meerkat_tests.waiting import eventually
+
+# Like the package's unit, this runs the server as its own user and returns when it is ready. A debug build shortens the
+# minutes until a backup.
 SYSTEMCTL = """
 case "$*" in
+  "cat meerkat"*) ;;
   "start meerkat")
-    (cd / && umask 077 && exec setpriv --reuid meerkat --regid meerkat --init-groups meerkat) >>/run/meerkat.log 2>&1 </dev/null &
+    (cd / && umask 077 && export MEERKAT_TESTS_SHORT_MINUTES=1 && exec setpriv --reuid meerkat --regid meerkat --init-groups \\
+      --inh-caps +net_bind_service --ambient-caps +net_bind_service meerkat) >>/run/meerkat.log 2>&1 </dev/null &
     echo $! >/run/meerkat.pid
-    meerkatctl started --timeout 60 || { cat /run/meerkat.log; exit 1; } ;;
+    meerkatctl started --timeout 60 >/dev/null || { cat /run/meerkat.log; exit 1; } ;;
   "stop meerkat")
     kill "$(cat /run/meerkat.pid)" && tail --pid "$(cat /run/meerkat.pid)" -s 0.05 -f /dev/null ;;
   *) exit 1 ;;
 esac
 """
+# The other machine is a directory.
+SSH = 'shift; cd /run/elsewhere && exec sh -c "$*"\n'
 CONFIGURATION = Path("/etc/meerkat/meerkat.toml")
+DAILY = Path("/var/backups/meerkat/daily")
+DATE_IN_GUIDE = "meerkat-2027-01-08"
+DOMAIN, PASSWORD = "example.org", "wherefore-art-thou"
+OLD_ADDRESS, NEW_ADDRESS = "203.0.113.7", "203.0.113.8"
+NAME_SERVER, CA = "127.0.0.53", "127.0.0.14"
+TRUSTED = Path("/etc/ssl/certs/ca-certificates.crt")
 
 
 def main():
-    sandbox.enter()
+    work = sandbox.enter(link_pebble)
     guide = sandbox.read_guide("docs/operate/backup.md")
-    install()
+    sandbox.install_binaries("/usr/bin")
+    sandbox.install_script("systemctl", SYSTEMCTL)
+    sandbox.install_script("ssh", SSH)
+    sandbox.install_script("systemd-sysusers", "id meerkat || useradd --system --user-group meerkat\n")
+    shell("mkdir -p /run/systemd/system /run/elsewhere")
+    check_new_machine(guide, work)
     check_sqlite(guide)
     check_postgres(guide)
     guide.assert_covered()
 
 
+def link_pebble(work):
+    (work / "pebble").symlink_to(subprocess.check_output([sandbox.ROOT / "tests/install", "pebble"], text=True).strip())
+
+
 def install():
-    sandbox.install_binaries("/usr/bin")
-    sandbox.install_script("systemctl", SYSTEMCTL)
-    shell(f"""getent passwd meerkat || useradd --system --user-group --home-dir /var/lib/meerkat meerkat
+    """Replaces all of Meerkat's files with those of a new installation, whose server is running."""
+    shell(f"""rm -rf /var/lib/meerkat /etc/meerkat /var/backups/meerkat
+              install -D -m 644 {sandbox.ROOT}/packaging/meerkat.toml {CONFIGURATION}
+              sh {sandbox.ROOT}/packaging/debian/postinst configure
               install -d -m 750 -o meerkat -g meerkat /var/lib/meerkat
-              install -d -m 750 -g meerkat /etc/meerkat
-              install -m 644 {sandbox.ROOT}/packaging/meerkat.toml {CONFIGURATION}
-              mkdir -p /etc/cron.d""")
+              systemctl start meerkat""")
+
+
+def check_new_machine(guide, work):
+    """A server that `setup` has created is lost, and is restored from the copy of its daily backup."""
+    names = Unbound(work / "dns", NAME_SERVER)
+    publish(names, [])
+    shell(f"ip address add {OLD_ADDRESS}/32 dev lo; rm -f /etc/resolv.conf; echo nameserver {NAME_SERVER} >/etc/resolv.conf")
+    pebble = start_ca(work)
+    install()
+    setup = f"meerkatctl setup {DOMAIN} --accept-terms --address {OLD_ADDRESS} --acme-directory https://{CA}:14000/dir"
+    output = shell(f"! {setup} --timeout 0 2>&1")
+    records = re.findall(r"(?m)^  (\S+\. +3600 IN .*)$", output)
+    assert records, output
+    publish(names, records)
+    shell(setup)
+    settings, listing = guide.take("Daily backups")
+    assert tomllib.loads(CONFIGURATION.read_text())["storage"] == tomllib.loads(settings.text)["storage"]
+    for name in ("juliet", "romeo"):
+        register(name, DOMAIN)
+    photo = work / "photo.bin"
+    photo.write_bytes(os.urandom(200_000))
+    shell(f"echo 'Parting is such sweet sorrow' | {client('juliet')} romeo@{DOMAIN}")
+    shell(f"{client('juliet')} --http-upload {photo} romeo@{DOMAIN}")
+    certificate = served_certificate()
+    pass_a_day()
+    print("# The old machine")
+    assert len(show(listing.script).split()) == 2
+    (copy,) = guide.take("Copy the backups off the machine")
+    show(copy.script)
+
+    # No new certificate can be ordered.
+    pebble.kill()
+    shell(f"systemctl stop meerkat; ip address delete {OLD_ADDRESS}/32 dev lo; ip address add {NEW_ADDRESS}/32 dev lo")
+    install()
+    print("# The new machine, after the installation of the package")
+    fetch, restore, doctor = guide.take("Restore on a new machine")
+    show(fetch.script.replace(DATE_IN_GUIDE, max(os.listdir("/run/elsewhere/meerkat"))))
+    assert "differs" not in show(restore.script)
+    publish(names, [record.replace(OLD_ADDRESS, NEW_ADDRESS) for record in records])
+    findings = json.loads(shell(f"{doctor.script.strip()} --json"))["data"]["server"]["doctor"]["findings"]
+    levels = {finding["check"]: finding["level"] for finding in findings}
+    assert {levels[check] for check in ("backup", f"acme {DOMAIN}", f"chat {DOMAIN}", f"uploads {DOMAIN}")} == {"ok"}, findings
+    show(f"{doctor.script.strip()} | grep -E '^ok +(backup|acme|chat|uploads) |failed$'")
+
+    assert served_certificate() == certificate
+    screen = work / "romeo"
+    romeo = spawn([*client("romeo").split(), "--listen"], screen, env=sandbox.ENVIRONMENT)
+    sandbox.wait_for("photo.bin", screen)
+    shell(f"echo 'Good morrow' | {client('juliet')} romeo@{DOMAIN}")
+    sandbox.wait_for("Good morrow", screen)
+    romeo.kill()
+    received = screen.read_text()
+    assert received.count("Parting is such sweet sorrow") == 1, received
+    link = re.search(r"https://\S+photo.bin", received)[0]
+    direct = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=tls_context()))
+    assert direct.open(link).read() == photo.read_bytes()
+    print(f"# Romeo's client\n{received}# The link has the uploaded file, and the certificate is the old machine's.")
+    assert shell("find /var/lib/meerkat /var/backups/meerkat ! -user meerkat") == ""
+
+
+def publish(names, records):
+    """The name server has the root zone, so it queries no other."""
+    zone = names.folder / "zone"
+    zone.write_text("\n".join([". 1 IN SOA ns. hostmaster. 1 1 1 1 1", ". 1 IN NS ns.", *records, ""]))
+    names.serve(f'auth-zone:\n  name: "."\n  zonefile: {zone}\n')
+
+
+def start_ca(work):
+    """Starts Pebble, and makes this machine trust it and its certificates."""
+    shell(f"""openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=root -keyout root.key -out root.pem \
+                -addext keyUsage=keyCertSign
+              openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=ca -keyout ca.key -out ca.pem \
+                -CA root.pem -CAkey root.key -addext subjectAltName=IP:{CA} -addext basicConstraints=CA:FALSE""")
+    command = acme_ca.command(work / "pebble", work / "pebble.json", CA, 14000, (work / "ca.pem", work / "ca.key"), NAME_SERVER)
+    pebble = spawn(command, work / "pebble.log", env=acme_ca.ENVIRONMENT)
+    eventually(lambda: is_listening(CA, acme_ca.MANAGEMENT_PORT), "Pebble")
+    TRUSTED.write_bytes((work / "root.pem").read_bytes() + acme_ca.manage(CA, work / "root.pem", "roots/0"))
+    return pebble
+
+
+def pass_a_day():
+    """Makes today's backup yesterday's, and waits until the server has taken the next."""
+    def backups():
+        return sorted(DAILY.glob("meerkat-*"))
+
+    *_, newest = eventually(backups, "the first backup", 2 * sandbox.TIMEOUT_SECONDS)
+    yesterday = date.fromisoformat(newest.name.removeprefix("meerkat-")) - timedelta(days=1)
+    older = newest.rename(DAILY / f"meerkat-{yesterday}")
+    (older / "created.txt").write_text(f"{yesterday}T00:00:00Z\n")
+    eventually(lambda: backups()[-1] != older, "the next backup", 2 * sandbox.TIMEOUT_SECONDS)
 
 
 def check_sqlite(guide):
-    shell("systemctl start meerkat")
-    register("juliet")
-    run(guide.take("SQLite"))
-    run(guide.take("Daily backups"))
-    check_cron_job()
-    register("romeo")
-    run(guide.take("Restore SQLite"))
-    assert accounts() == ["juliet"]
+    newest = eventually(lambda: max(DAILY.glob("meerkat-*"), default=None), "a backup", 2 * sandbox.TIMEOUT_SECONDS)
+    register("nurse", DOMAIN)
+    (restore,) = guide.take("Restore on the same machine")
+    shell(restore.script.replace(DATE_IN_GUIDE, newest.name))
+    assert accounts(DOMAIN) == ["juliet", "romeo"]
+    run(guide.take("Manual backups"))
 
     back_up, restore = guide.take("Backup as a tar archive")
-    register("nurse")
+    register("nurse", DOMAIN)
     run([back_up])
-    register("tybalt")
+    register("tybalt", DOMAIN)
     run([restore])
-    assert accounts() == ["juliet", "nurse"]
+    assert accounts(DOMAIN) == ["juliet", "nurse", "romeo"]
     assert shell("find /var/lib/meerkat ! -user meerkat") == "", "root's commands leave nothing that the server cannot use"
     shell("systemctl stop meerkat; find /var/lib/meerkat -mindepth 1 -delete")
-
-
-def check_cron_job():
-    """Runs the job as cron does: with its variables, its PATH, and its treatment of percent signs."""
-    *variables, job = Path("/etc/cron.d/meerkat-backup").read_text().splitlines()
-    environment = {"PATH": "/usr/bin:/bin", **dict(line.split("=", 1) for line in variables)}
-    user, command = job.split(maxsplit=6)[5:]
-    assert user == "root" and not re.search(r"(?<!\\)%", command), job
-    directory = Path(environment["DIR"])
-    assert shell("sh", stdin=command.replace("\\%", "%"), env=environment) == "", "cron would mail the output"
-    [backup] = directory.iterdir()
-    shell(f"mv {backup} {directory}/old; touch -d '20 days ago' {directory}/old")
-    shell("sh", stdin=command.replace("\\%", "%"), env=environment)
-    [backup] = directory.iterdir()
-    assert backup.name != "old" and (backup / "meerkat.db").is_file()
 
 
 def check_postgres(guide):
     variable, dump = guide.take("PostgreSQL")
     url = shell(variable.script + 'echo "$URL"').strip()
     version = max(int(path.name) for path in Path("/usr/lib/postgresql").iterdir())
+    # pg_createcluster would otherwise ask systemd to start the database.
+    shell("rmdir /run/systemd/system")
     shell(f"""for directory in /etc/postgresql /var/lib/postgresql /var/log/postgresql /run/postgresql; do
                 install -d $directory; mount -t tmpfs -o mode=755 tmpfs $directory; chown postgres: $directory
               done
@@ -107,12 +218,32 @@ def run(blocks):
     shell("".join(block.script for block in blocks))
 
 
-def register(name):
-    shell(f"meerkatctl account registerUser --domain localhost --username {name}", stdin="secret\n")
+def show(script):
+    """Runs a script for the transcript, and returns its output."""
+    output = shell(f"exec 2>&1\n{script}")
+    print("".join(f"$ {line}\n" for line in script.splitlines()) + output, end="", flush=True)
+    return output
 
 
-def accounts():
-    return sorted(re.findall(r"(\w+)@localhost", shell("meerkatctl account listUsers --domain localhost")))
+def client(name):
+    return f"go-sendxmpp -u {name}@{DOMAIN} -p {PASSWORD}"
+
+
+def tls_context():
+    return ssl.create_default_context(cafile=TRUSTED)
+
+
+def served_certificate():
+    with tls_context().wrap_socket(socket.create_connection((DOMAIN, 5223)), server_hostname=DOMAIN) as connection:
+        return connection.getpeercert(binary_form=True)
+
+
+def register(name, domain="localhost"):
+    shell(f"meerkatctl account registerUser --domain {domain} --username {name}", stdin=f"{PASSWORD}\n")
+
+
+def accounts(domain="localhost"):
+    return sorted(re.findall(rf"(\w+)@{domain}", shell(f"meerkatctl account listUsers --domain {domain}")))
 
 
 if __name__ == "__main__":

@@ -253,6 +253,28 @@ tests:
               summary: "a refuses logins, because the backend in auth.ldap is unavailable"
               runbook_url: docs/operate/runbooks.md#authenticationunavailable
 
+  - name: a daily backup alerts if it fails for an hour or is two days old, but not if none is scheduled
+    interval: 1m
+    input_series:
+      - { series: 'meerkat_backup_failures{instance="failing"}', values: "0x2900 1x70" }
+      - { series: 'meerkat_backup_failures{instance="retried"}', values: "0x2900 1x30 0x39" }
+      - { series: 'meerkat_backup_timestamp_seconds{instance="hanging",kind="daily"}', values: "1x2970" }
+      - { series: 'meerkat_backup_timestamp_seconds{instance="unscheduled",kind="daily"}', values: "0x2970" }
+      - { series: 'meerkat_backup_timestamp_seconds{instance="unscheduled",kind="manual"}', values: "1x2970" }
+    alert_rule_test:
+      - { eval_time: 48h30m, alertname: BackupFailing }
+      - eval_time: 49h25m
+        alertname: BackupFailing
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: failing }
+            exp_annotations:
+              summary: "failing fails to take its daily backup"
+              runbook_url: docs/operate/runbooks.md#backupfailing
+          - exp_labels: { severity: warning, instance: hanging }
+            exp_annotations:
+              summary: "hanging fails to take its daily backup"
+              runbook_url: docs/operate/runbooks.md#backupfailing
+
   - name: a WAL backlog alerts if it lasts, but not during a short backup
     interval: 1m
     input_series:

@@ -25,7 +25,7 @@ OF_PARTS = {
     "chart": ["python3-venv"],
     "helm": ["postgresql-15", "iproute2", "iptables", "etcd-server", "openssl", "tini"],
     "guides": ["python3-venv", "postgresql-15", "debhelper", "debootstrap", "binutils", "unbound", "prosody", "lua-unbound",
-               "nginx-light", "iproute2", "iptables", "openssl", "go-sendxmpp", "zbar-tools"],
+               "nginx-light", "iproute2", "iptables", "openssl", "go-sendxmpp", "zbar-tools", "rsync"],
     "docker": ["docker.io", "docker-compose", "debootstrap", "iptables", "iproute2", "binutils", "go-sendxmpp", "kcat", "curl"],
     "count": ["valgrind", "postgresql-15", "openssl"],
 }
