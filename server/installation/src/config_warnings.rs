@@ -30,6 +30,11 @@ enum Gap {
          the backend supports; PLAIN needs a listener with TLS, or a proxy in `trusted_proxies`"
     )]
     NoMechanism(String),
+    #[error(
+        "admin.site: it has no effect without `modules.devices.account_page`, or if an entry of \
+         `extra_paths` is below /account or /admin"
+    )]
+    NoAdminSite,
     #[error("{listeners}: there is no listener for {}; add one, or disable what you do not need", .services.join(", "))]
     NoListener {
         listeners: &'static str,
@@ -43,6 +48,7 @@ pub fn warnings(config: &Config) -> Vec<String> {
     let files = meerkat_config::unreadable_files(config);
     let gaps = (certificate_gap(config).into_iter())
         .chain(login_gap(config))
+        .chain((config.admin.site && !config.supports_admin_site()).then_some(Gap::NoAdminSite))
         .chain(listener_gaps(config));
     (files.iter().map(ToString::to_string))
         .chain(gaps.map(|gap| gap.to_string()))

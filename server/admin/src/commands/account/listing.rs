@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use meerkat_base::time::Millis;
 use meerkat_config::ReachLevel;
 use meerkat_services::accounts::AccountError;
-use meerkat_services::display_name;
+use meerkat_services::display_name::{self, DisplayNameError};
 use meerkat_storage::Account;
 use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
@@ -104,17 +104,18 @@ pub(crate) async fn list_details(
     let mut accounts = AccountCursor::new(admin, &arguments)?;
     let mut items = PageSender::new(&arguments.page, items).skipping(arguments.index);
     // Each name takes several reads, which only a short page can afford.
-    let has_names = arguments.index.unwrap_or(0) == 0
+    let mut has_names = arguments.index.unwrap_or(0) == 0
         && (arguments.page.limit).is_some_and(|limit| limit as usize <= BATCH);
     while let Some(batch) = accounts.next_batch().await? {
         for (account, logout) in with_logouts(admin, batch).await? {
-            let name = if has_names {
-                name_of(admin, &account).await
-            } else {
-                String::new()
-            };
+            let mut name = None;
+            if has_names {
+                name = name_of(admin, &account).await;
+                // Each further name could wait for the same timeout.
+                has_names = name.is_some();
+            }
             let details = AccountDetails {
-                name,
+                name: name.unwrap_or_default(),
                 ..describe(admin, account, logout)
             };
             if !items.send(details.jid.clone(), details).await? {
@@ -132,18 +133,20 @@ pub(crate) async fn details(admin: &Admin, user: String) -> Result<AccountDetail
     let store = admin.node.router.store();
     let logout = store.last_logout(account.number).await?;
     Ok(AccountDetails {
-        name: name_of(admin, &account).await,
+        name: name_of(admin, &account).await.unwrap_or_default(),
         limits: limits(admin, &account),
         ..describe(admin, account, logout.map(|(time, _)| time))
     })
 }
 
-/// A name that cannot be read is omitted, because the account must stay manageable. Clients can
-/// store one of any length.
-async fn name_of(admin: &Admin, account: &Account) -> String {
-    let name = display_name::read(&admin.node.router, &account.jid).await;
-    let name = name.unwrap_or_default();
-    name.chars().take(display_name::MAX_CHARACTERS).collect()
+/// Returns `None` after a temporary error, which must not keep the account from being managed.
+async fn name_of(admin: &Admin, account: &Account) -> Option<String> {
+    match display_name::read(&admin.node.router, &account.jid).await {
+        // Clients can store a name of any length.
+        Ok(name) => Some(name.chars().take(display_name::MAX_CHARACTERS).collect()),
+        Err(DisplayNameError::Unavailable) => None,
+        Err(_) => Some(String::new()),
+    }
 }
 
 fn limits(admin: &Admin, account: &Account) -> Vec<AccountLimit> {
