@@ -10,7 +10,7 @@ MONITOR_COMMANDS = """
     cluster/status domain/allDomains domain/details domain/domainDetails domain/domainsByHostType domain/list
     events/status last/countActiveUsers mnesia/running_db_nodes mnesia/systemInfo s2s/list s2s/status server/counters
     server/jobs server/getLoglevel server/hostTypes server/status server/version session/countSessions
-    session/countUsersWithStatus stat/domainStats stat/globalStats
+    session/countUsersWithStatus stat/domainStats stat/globalStats stat/usage
 """.split()
 ADMIN_CATEGORIES = {"audit", "certificate", "cluster", "domain", "server", "token"}
 MANAGE_EXCEPTIONS = {"cluster/sessions"}
@@ -64,6 +64,8 @@ def arguments(command, subject=None, domain=DOMAIN, account="missing"):
     """Returns arguments in the caller's domain, except for `subject`, which is in `domain` and names `account`."""
     schema = arguments_of(command)
     names = {*schema["required"], *filter(None, [subject])}
+    # This server has several domains.
+    names.update(name for name, it in schema["properties"].items() if "the only domain" in it["description"])
     if not names & scopes(command).keys():
         names.update(list(scopes(command))[:1])
     places = {name: (domain, account) if name == subject else (DOMAIN, "missing") for name in names}

@@ -10,6 +10,7 @@ const browser = await puppeteer.launch({
   // The browser resolves only the served domain, so it reaches only the servers on loopback.
   args: ["--no-sandbox", "--disable-gpu", "--host-resolver-rules=MAP example.com 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"],
   acceptInsecureCerts: true,
+  downloadBehavior: { policy: "deny" },
   pipe: true,
 });
 let page;
@@ -43,7 +44,7 @@ const METHODS = {
     const field = await page.waitForFunction((text) => {
       const fields = (document.querySelector("dialog[open]") ?? document)
         .querySelectorAll("input:not([type=radio]), select, textarea");
-      return [...fields].find((one) => (one.ariaLabel ?? one.labels[0]?.textContent.replace(" (optional)", "")) === text);
+      return [...fields].find((one) => (one.ariaLabel ?? one.labels?.[0]?.textContent.replace(" (optional)", "")) === text);
     }, {}, label);
     await field.asLocator().setWaitForStableBoundingBox(false).fill(value);
   },
