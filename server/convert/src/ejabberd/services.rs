@@ -183,6 +183,12 @@ fn convert_upload(host: &Host<'_>, module: &Node, draft: &mut Draft) {
             "Meerkat stores and serves new files itself, so clients must reach `listen.http`",
         );
     }
+    let listeners = host.listeners("ejabberd_http").into_iter();
+    let mut handlers = listeners.flat_map(|listener| pairs(listener.get("request_handlers")));
+    if !handlers.any(|handler| handler.scalar() == Some("mod_http_upload")) {
+        let message = "every HTTP listener accepts uploads, although none had this module in `request_handlers`";
+        draft.note_setting("modules.upload", Label::MoreOpen, message);
+    }
     let put_url = module
         .get("put_url")
         .text()

@@ -92,6 +92,16 @@ fn convert_listeners(
         "modules.websocket.require_tls",
         !is_tls_optional && !is_behind_proxy,
     );
+    for module in ["bosh", "websocket"] {
+        let option = format!("consider_{module}_secure");
+        let required_tls = |host: &Host<'_>| host.has(module) && !host.option(&option).flag();
+        if is_behind_proxy && !is_tls_optional && hosts().any(required_tls) {
+            let message = format!(
+                "`{module}` also accepts SCRAM logins without TLS, because this key applies to BOSH and WebSocket on all domains"
+            );
+            draft.note_setting("modules.websocket.require_tls", Label::MoreOpen, &message);
+        }
+    }
     for (service, default_port, kind, mut tls) in SERVICES {
         let is_used = match kind {
             "component" => all.iter().any(|host| host.has("component")),

@@ -322,3 +322,17 @@ fn features_without_a_source_key_are_noted() {
         result.assert_notes("also serves Meerkat's own API");
     }
 }
+
+#[test]
+fn http_services_that_were_closed_need_attention() {
+    let upload =
+        "listen: [{module: ejabberd_http, port: 5443, tls: true, request_handlers: {/a: VALUE}}]
+modules: {mod_http_upload: {access: all}}";
+    assert_value_decides(
+        EJABBERD,
+        &[(upload, "modules.upload", "mod_bosh", "mod_http_upload")],
+    );
+    let bosh =
+        "modules_enabled = {'bosh'} consider_websocket_secure = true consider_bosh_secure = VALUE";
+    assert_value_decides(PROSODY, &[(bosh, "require_tls", "false", "true")]);
+}
