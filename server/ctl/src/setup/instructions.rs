@@ -87,7 +87,7 @@ fn web_server(plan: &Plan, forwarding: &Forwarding) -> Vec<String> {
     if !plan.has_other_host() {
         lines.push(format!(
             "\nIf the web server already has a site at {host}, delete {}, and run this command again with \
-             --host chat.{host}.",
+             --host and another name.",
             plan.file.display()
         ));
     }

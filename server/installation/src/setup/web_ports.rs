@@ -118,6 +118,9 @@ impl WebPorts {
     }
 
     pub fn render(&self) -> String {
+        // Both listeners name an address from the environment, so that the file is valid without it.
+        let shared_ip = (self.shared.filter(|ip| *ip != HttpListener::default().ip))
+            .map_or_else(String::new, |ip| format!("ip = \"{ip}\"\n"));
         let mut text = String::new();
         if let Some(port) = self.challenges {
             text += &format!(
@@ -126,7 +129,7 @@ impl WebPorts {
         }
         if let Some(port) = self.https {
             text += &format!(
-                "\n# The web site, uploads and WebSocket.\n[[listen.http]]\nport = {port}\ntls = \"direct\"\n"
+                "\n# The web site, uploads and WebSocket.\n[[listen.http]]\nport = {port}\ntls = \"direct\"\n{shared_ip}"
             );
         }
         if let Some(port) = self.proxy {
@@ -139,15 +142,12 @@ impl WebPorts {
                 "ip = \"127.0.0.1\"\ntrusted_proxies = [\"127.0.0.1\"]\n"
             };
         }
-        if let Some(ip) = self.shared {
+        if self.shared.is_some() {
             text += &format!(
                 "\n[[listen.c2s]]\nport = 5222\n\n[[listen.c2s]]\nport = 5223\ntls = \"direct\"\n\n\
                  # Clients share the HTTPS port, so that they can connect from networks that allow no other.\n\
-                 [[listen.c2s]]\nport = {HTTPS_PORT}\ntls = \"direct\"\n"
+                 [[listen.c2s]]\nport = {HTTPS_PORT}\ntls = \"direct\"\n{shared_ip}"
             );
-            if ip != HttpListener::default().ip {
-                text += &format!("ip = \"{ip}\"\n");
-            }
         }
         text
     }
