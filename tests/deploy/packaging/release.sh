@@ -136,6 +136,13 @@ fresh_installation() {
   inside dpkg -i /new.deb | tee /dev/stderr | grep 'meerkatctl setup example.org' && metrics_listen_on '127\.0\.0\.1'
 }
 
+# The server that the installation has started, within the sandbox of its unit.
+takes_daily_backup() {
+  printf '[storage.backup]\npath = "/var/backups/meerkat/daily"\n' >>"$root/etc/meerkat/meerkat.toml"
+  inside systemctl reload meerkat &&
+    inside timeout 150 sh -c 'until ls /var/backups/meerkat/daily/meerkat-*/meerkat.db 2>/dev/null; do sleep 1; done'
+}
+
 purge_keeps_backups() {
   inside runuser -u meerkat -- meerkatctl db backup /var/backups/meerkat/first && inside dpkg -P meerkat &&
     [ -d "$root/var/backups/meerkat/first" ]
@@ -198,5 +205,6 @@ check "removal keeps configuration and data" remove
 check "installed again, it has its accounts" comes_back
 check "purge leaves nothing" purge
 check "a fresh installation names the next step, and has its metrics on loopback" fresh_installation
+check "the new server takes a daily backup" takes_daily_backup
 check "the backup directory takes a backup, which a purge keeps" purge_keeps_backups
 check "an upgrade keeps the metrics of an unedited configuration reachable" upgrade_keeps_remote_metrics
