@@ -13,8 +13,10 @@ use meerkat_node::{Node, backups};
 
 use super::STORE_TIMEOUT;
 use super::dns::is_local_name;
+use super::machine::backup_disk;
 
 const CHECK: &str = "backup";
+const DISK_TIMEOUT: Duration = Duration::from_secs(10);
 const HOUR: Millis = DAY / 24;
 const DAILY_MAX_AGE: Millis = 2 * DAY;
 /// Long enough for a weekly cron job.
@@ -29,11 +31,32 @@ pub(super) async fn last_in_cluster(node: Option<&Node>) -> Option<Millis> {
     read.await.ok()?.ok()?
 }
 
-/// Performs blocking I/O. A store in memory has no finding, unless backups are configured.
-pub(super) fn diagnose(
+/// Checks the backups and their disk. That is often a network file system, which may hang.
+pub(super) async fn diagnose(
     config: &Config,
     data_dir: &Path,
     node: Option<&Node>,
+) -> Vec<Finding> {
+    let (config, data_dir) = (config.clone(), data_dir.to_owned());
+    let uptime = node.map(|node| node.started.elapsed());
+    let in_cluster = last_in_cluster(node).await;
+    let checked = tokio::task::spawn_blocking(move || {
+        let backups = diagnose_files(&config, &data_dir, uptime, in_cluster);
+        Vec::from_iter(backups.into_iter().chain(backup_disk(&config, &data_dir)))
+    });
+    let findings = tokio::time::timeout(DISK_TIMEOUT, checked).await;
+    findings.ok().and_then(Result::ok).unwrap_or_else(|| {
+        let seen = "the directory of the backups does not respond";
+        vec![Finding::warning(CHECK, seen, "check its file system")]
+    })
+}
+
+/// Performs blocking I/O. `uptime` is that of the running server. A store in memory has no finding,
+/// unless backups are configured.
+pub(super) fn diagnose_files(
+    config: &Config,
+    data_dir: &Path,
+    uptime: Option<Duration>,
     in_cluster: Option<Millis>,
 ) -> Option<Finding> {
     let now = Clock::System.now();
@@ -44,14 +67,14 @@ pub(super) fn diagnose(
             format!("storage.backup.path has no effect: {error}"),
             "remove that key",
         ),
-        (Some(directory), None) => diagnose_daily(directory, node, now),
+        (Some(directory), None) => diagnose_daily(directory, uptime, now),
         (None, Some(BackupError::UsePgDump)) => diagnose_postgres(data_dir, now),
         (None, Some(_)) => return None,
         (None, None) => diagnose_manual(config, data_dir, in_cluster, now),
     })
 }
 
-fn diagnose_daily(directory: &Path, node: Option<&Node>, now: Millis) -> Finding {
+fn diagnose_daily(directory: &Path, uptime: Option<Duration>, now: Millis) -> Finding {
     let shown = directory.display();
     let advice = "check the free space of storage.backup.path, and that the server may write there; it retries within 15 minutes (docs/operate/backup.md)";
     let backups = match DailyBackups::read(directory, now) {
@@ -71,13 +94,13 @@ fn diagnose_daily(directory: &Path, node: Option<&Node>, now: Millis) -> Finding
         None => format!("{shown} has no backup yet"),
     };
     let is_recent = latest.is_some_and(|latest| is_within(DAILY_MAX_AGE, latest.time, now));
-    match (node, last_error()) {
+    match (uptime, last_error()) {
         (Some(_), Some(error)) => {
             let seen = format!("{seen}, and the last attempt failed: {error}");
             Finding::warning(CHECK, seen, advice)
         }
         _ if is_recent => Finding::ok(CHECK, seen),
-        (Some(node), None) if latest.is_none() || node.started.elapsed() < FIRST_ATTEMPT_WITHIN => {
+        (Some(uptime), None) if latest.is_none() || uptime < FIRST_ATTEMPT_WITHIN => {
             Finding::ok(CHECK, format!("{seen}; the server is about to take one"))
         }
         (Some(_), None) => Finding::warning(CHECK, seen, advice),

@@ -228,7 +228,7 @@ async fn diagnose(subject: &Subject<'_>) -> Vec<Finding> {
         webhooks,
         filter,
         combinations,
-        last_backup,
+        backups,
     ) = tokio::join!(
         dns::diagnose(config),
         listeners::diagnose(subject),
@@ -241,7 +241,7 @@ async fn diagnose(subject: &Subject<'_>) -> Vec<Finding> {
         Box::pin(webhooks::diagnose(config, *node)),
         Box::pin(filter::diagnose(&config.modules.filter, *node)),
         Box::pin(unsafe_combinations::diagnose(subject)),
-        backup::last_in_cluster(*node)
+        Box::pin(backup::diagnose(config, data_dir, *node))
     );
     let now = SystemTime::now()
         .duration_since(UNIX_EPOCH)
@@ -283,7 +283,7 @@ async fn diagnose(subject: &Subject<'_>) -> Vec<Finding> {
         findings.retain(|finding| finding.check != deleted.check);
         findings.push(deleted);
     }
-    findings.extend(backup::diagnose(config, data_dir, *node, last_backup));
+    findings.extend(backups);
     findings.extend(webhooks);
     findings.extend(filter);
     findings.extend(backends);

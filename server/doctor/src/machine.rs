@@ -40,11 +40,10 @@ pub fn diagnose(config: &Config, data_dir: &Path, is_server: bool) -> Vec<Findin
     findings
 }
 
-/// Checks every disk that the server writes to.
+/// Checks the disks that the server needs.
 pub fn disks(config: &Config, data_dir: &Path, denied: Option<Denied>) -> Vec<Finding> {
     let mut findings = disk(data_dir, denied);
     findings.extend(other_disks(config, data_dir));
-    findings.extend(backup_disk(config, data_dir));
     findings
 }
 
@@ -100,7 +99,7 @@ fn other_disks(config: &Config, data_dir: &Path) -> Vec<Finding> {
 
 /// Checks the disk of the daily backups, unless it is the data directory's. The server works without
 /// it, and the check `backup` reports a directory that is not writable.
-fn backup_disk(config: &Config, data_dir: &Path) -> Option<Finding> {
+pub(super) fn backup_disk(config: &Config, data_dir: &Path) -> Option<Finding> {
     let directory = config.storage.backup.path.as_deref()?;
     if device(directory)? == device(data_dir)? {
         return None;

@@ -80,9 +80,11 @@ fn diagnose_files(node: &Node, last_backup_in_cluster: Option<Millis>) -> CheckR
     let (config, data_dir) = (node.configured(), &node.data_dir);
     let now = Duration::from_millis(node.router.now());
     let mut shared = tls::diagnose_certificates(&config.tls, &config.general.hosts, data_dir, now);
-    let backup = backup::diagnose(&config, data_dir, Some(node), last_backup_in_cluster);
+    let uptime = Some(node.started.elapsed());
+    let backup = backup::diagnose_files(&config, data_dir, uptime, last_backup_in_cluster);
     shared.extend(backup);
     let mut local = machine::disks(&config, data_dir, None);
+    local.extend(machine::backup_disk(&config, data_dir));
     local.extend(machine::deleted_database(&config, data_dir));
     CheckRound {
         shared,

@@ -146,7 +146,10 @@ impl AlertJob {
         }
         for (check, problem) in self.tracker.problems() {
             if notices.claim_problem(check, problem.level).await? {
-                send(node, admin, &problem_text(node, check, problem)).await?;
+                let earlier = reported.get(check).filter(|it| !it.is_saved);
+                if earlier.is_none_or(|it| it.level < problem.level) {
+                    send(node, admin, &problem_text(node, check, problem)).await?;
+                }
                 reported.insert(check.to_owned(), Sent::saved(problem.level));
                 notices.confirm(check, problem.level).await?;
             }
