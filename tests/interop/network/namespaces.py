@@ -46,3 +46,16 @@ async def behind_nat():
     router = await Namespace().start()
     router.shell("iptables -t nat -A POSTROUTING -o eth0 -j MASQUERADE --random && iptables -A INPUT -i eth0 -j DROP")
     return await Namespace(router).start()
+
+
+async def guest_network():
+    """A machine whose firewall drops everything but TCP port 443, and queries to the network's own resolver."""
+    guest = await Namespace().start()
+    await lab.unbound(guest.gateway, "access-control: 0.0.0.0/0 allow\ndo-not-query-localhost: no\nmodule-config: iterator\n"
+                                     "forward-zone:\nname: .\nforward-addr: 127.0.0.1")
+    guest.shell(f"iptables -A OUTPUT -p tcp --dport 443 -j ACCEPT && iptables -A OUTPUT -j DROP && "
+                f"iptables -I OUTPUT -p udp -d {guest.gateway} --dport 53 -j ACCEPT")
+    resolver = lab.FOLDER / f"resolv-{guest.number}.conf"
+    resolver.write_text(f"nameserver {guest.gateway}\n")
+    guest.prefix += ["unshare", "--mount", "sh", "-c", f'mount --bind {resolver} /etc/resolv.conf && exec "$@"', "sh"]
+    return guest

@@ -2,6 +2,7 @@
 import asyncio
 import json
 import os
+import pty
 import pwd
 import re
 import shutil
@@ -13,7 +14,7 @@ from pathlib import Path
 import lab
 from checks import long
 from pebble import Pebble
-from servers import BINARY
+from servers import BINARY, Postgres
 
 PACKAGED = Path(__file__).resolve().parents[4] / "packaging/meerkat.toml"
 
@@ -30,14 +31,14 @@ class Machine:
         self.environment = os.environ | {f"MEERKAT__LISTEN__{listener}__IP": self.address for listener in listeners} | {
             "MEERKAT_DATA": str(self.folder), "MEERKAT__TLS__ACME__DIRECTORY": pebble.directory,
             "MEERKAT__TLS__ACME__CA": str(lab.CA), "MEERKAT__MODULES__TURN__IP": self.address}
-        lab.CLEANUP.get().callback(self._run, "stop")
+        lab.CLEANUP.get().callback(self.run, "stop")
 
-    def _run(self, *words):
+    def run(self, *words, stdin=subprocess.DEVNULL):
         command = [BINARY.with_name("meerkatctl"), *words]
-        return subprocess.run(command, env=self.environment, stdin=subprocess.DEVNULL, capture_output=True, text=True)
+        return subprocess.run(command, env=self.environment, stdin=stdin, capture_output=True, text=True)
 
     async def ctl(self, words, code=0):
-        done = await asyncio.to_thread(self._run, *words.replace("DOMAIN", self.domain).split())
+        done = await asyncio.to_thread(self.run, *words.replace("DOMAIN", self.domain).split())
         assert done.returncode == code, f"{words}: {done.stdout}{done.stderr}"
         return done.stdout + done.stderr * bool(code)
 
@@ -97,6 +98,7 @@ async def setup_considers_the_user_of_the_server():
 
     words = f"setup DOMAIN --accept-terms --dns-hook https://lego:hunter2@hook.example --address {machine.address} --timeout 0"
     assert f"serves {machine.domain}" in (output := await machine.ctl(words, 1))
+    assert "not permitted to listen on port 443" in output and f"https://{machine.domain}:5443" in output, output
     # Like the name server of a zone whose CNAME leads into another, unbound returns the alias without its address.
     lab.publish(*printed_records(output))
     assert "All DNS records resolve" in await machine.ctl(words, 1)
@@ -134,6 +136,45 @@ async def setup_continues_after_a_timeout_and_invites_the_administrator():
     assert (group["everyone"], group["invited"], group["size"]) == (False, True, 1)
     assert "Warning" not in await machine.ctl("server reload")
     assert "unsafe combination" not in (machine.folder / "meerkat.log").read_text()
+
+
+@long
+async def setup_asks_whom_the_server_is_for():
+    machine = Machine(await Pebble().start())
+    keyboard, terminal = pty.openpty()
+    os.write(keyboard, b"neighbors\np\n")
+    words = f"setup {machine.domain} --accept-terms --address {machine.address} --timeout 0".split()
+    output = (await asyncio.to_thread(machine.run, *words, stdin=terminal)).stdout
+    for descriptor in (keyboard, terminal):
+        os.close(descriptor)
+    assert output.count("Family or public?") == 2 and "Registration needs an invitation" in output, output
+    written = tomllib.loads(machine.file.read_text())
+    modules = written["modules"]
+    assert written["admin"] == {"site": True, "alerts": True} and re.fullmatch(r"\d+ [MG]iB", modules["upload"]["total_bytes"])
+    assert modules["upload"]["expire_after_days"] == 14 and modules["spam"]["first_contacts_per_hour"] == 20
+    assert modules["register"]["captcha"] and "enabled" not in modules["register"]
+    assert "--for" in await machine.ctl("setup DOMAIN --for family", 1)
+
+    # A later run remembers the answer.
+    lab.publish(*(re.sub("CNAME .*", f"A {machine.address}", record) for record in reversed(printed_records(output))))
+    result = json.loads(await machine.ctl(f"--json setup DOMAIN --address {machine.address}"))["data"]["server"]["setup"]
+    assert (result["for"], result["adminSite"]) == ("public", f"https://{machine.domain}/admin/"), result
+    assert result["backups"] == written["storage"]["backup"]["path"] == str(machine.folder / "backups")
+    assert json.loads(await machine.ctl("--json group list --domain DOMAIN"))["data"]["group"]["list"] == []
+
+    machine.file.write_text(machine.file.read_text().replace("# enabled = true", "enabled = true"))
+    check = subprocess.run([BINARY, "--check"], env=machine.environment, capture_output=True, text=True)
+    assert check.returncode == 0 and "unsafe" not in check.stdout + check.stderr, check
+
+
+@long
+async def setup_schedules_no_backups_of_postgresql():
+    machine = Machine(await Pebble().start())
+    database = await Postgres().start()
+    machine.environment |= {"MEERKAT__STORAGE__MAIN": "postgres",
+                            "MEERKAT__STORAGE__POSTGRES__URL": f"postgres://postgres@{database.address}/postgres?sslmode=disable"}
+    assert f"serves {machine.domain}" in await machine.ctl("setup DOMAIN --accept-terms --timeout 0", 1)
+    assert "storage" not in tomllib.loads(machine.file.read_text())
 
 
 @long
