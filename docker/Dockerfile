@@ -109,7 +109,7 @@ ENV PATH=/usr/local/bin:/usr/bin \
 USER 1000:1000
 WORKDIR /var/lib/meerkat
 VOLUME ["/var/lib/meerkat", "/var/log/meerkat", "/member"]
-EXPOSE 80 5222 5223 5269 5270 5280 5443 4369 5551 9100 3478 3478/udp
+EXPOSE 80 443 5222 5223 5269 5270 5280 5443 4369 5551 9100 3478 3478/udp
 # Healthy means ready: the node is a cluster member, reaches its database, and accepts clients.
 HEALTHCHECK --interval=5s --timeout=10s --start-period=60s --retries=3 CMD ["meerkatctl", "started", "--timeout", "8"]
 # tini reaps the processes that `docker exec` leaves behind, and forwards signals.

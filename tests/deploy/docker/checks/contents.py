@@ -31,7 +31,7 @@ def description(_lab):
     assert config["Healthcheck"]["Test"][:3] == ["CMD", "meerkatctl", "started"], config["Healthcheck"]
     assert config["Labels"]["org.opencontainers.image.version"] == "1.2.3", config["Labels"]
     assert not any("://" in value for value in config["Labels"].values()), f"a URL that no build argument set: {config['Labels']}"
-    assert "80/tcp" in config["ExposedPorts"], config["ExposedPorts"]
+    assert {"80/tcp", "443/tcp"} <= config["ExposedPorts"].keys(), config["ExposedPorts"]
     with tempfile.TemporaryDirectory() as folder:
         archive = Path(folder) / "image.tar"
         docker("save", "--output", archive, images.MEERKAT)

@@ -36,7 +36,7 @@ class DockerGuide:
         start, remove = self.guide.take("Try it")
         run_with_password(self.terminal, start)
         users.upload("juliet").assert_served()
-        with urllib.request.urlopen("http://localhost:5280/", timeout=30) as page:
+        with urllib.request.urlopen("http://localhost:5280/chat/", timeout=30) as page:
             assert b"converse" in page.read()
         self.terminal.run(remove.script)
 
@@ -46,11 +46,12 @@ class DockerGuide:
                f"{self.internet.acme_ca}:/ca.pem:ro", images.BASE, "cp", "/ca.pem", ACME_CA)
         self.terminal.start(block.script)
         self.terminal.answer(r"\[y/N\]", "y")
+        self.terminal.answer(r"\[F/p\]", "f")
         records = "\n".join(RECORD.findall(self.terminal.expect("Waiting up to")))
         # The container does not know the machine's address, so the operator fills it in.
         self.internet.publish(re.sub(r"(?m)(\sIN\s+A\s+).*", rf"\g<1>{MACHINE}", re.sub(r"(?m)^.*\sAAAA\s.*$", "", records)))
         output = self.terminal.finish()
-        token = re.search(rf"https://{DOMAIN}:5443/invite/#(\S+)", output)
+        token = re.search(rf"https://{DOMAIN}/invite/#(\S+)", output)
         assert token, output
         assert token[1] not in self.server.log(), "the log contains the invitation"
         Client(DOMAIN, "admin", PASSWORD, DOMAIN, invitation=token[1]).close()

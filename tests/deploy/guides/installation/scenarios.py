@@ -23,7 +23,7 @@ from .paths import BUILD, PAGE
 INSTALL, SETUP, RECORDS = "1. Install the package", "2. Run setup", "3. Create the DNS records"
 PORTS, ACCOUNTS, WEB_SITE = "Ports and firewall", "Accounts", "A domain that has a web site"
 CERTBOT, CERTBOT_DNS, CONFIGURE = "Get a certificate with certbot", "Use the DNS challenge", "Write the configuration"
-DOMAIN_URL, HOST_URL = "https://example.org:5443", "https://xmpp.example.org:5443"
+DOMAIN_URL, HOST_URL = "https://example.org", "https://xmpp.example.org"
 INVITATION = re.compile(r"(https://\S+)/invite/#(\S+)")
 # These depend on the machine that runs the test.
 RESOURCE_CHECKS = {"disk", "memory", "limits"}
@@ -52,6 +52,8 @@ class World:
         terminal = self.machine.start(command)
         await terminal.expect(r"\[y/N\]")
         terminal.type("y")
+        await terminal.expect(r"\[F/p\]")
+        terminal.type("f")
         await terminal.expect("Waiting for DNS")
         printed = records_in(terminal.text)
         assert sorted(printed) == sorted(documented_records), f"the guide shows other records than\n{terminal.text}"
