@@ -129,7 +129,7 @@ fn required_arguments(world: &World<'_>, entry: &CatalogEntry, site: &Site) -> M
         let listed = keys.iter().find_map(|key| site.arguments.get(key));
         let value = match (listed, slot(world, name, argument)) {
             (Some(listed), _) => typed(argument, &world.fill(listed)),
-            _ if !argument.is_required => return None,
+            _ if !argument.is_required && !argument.defaults_to_only_domain() => return None,
             (None, Some(slot)) => slot.value(&slot.own),
             (None, None) => typed(argument, &samples::value(argument)),
         };

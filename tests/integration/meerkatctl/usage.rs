@@ -10,7 +10,7 @@ fn usage_errors_have_their_own_exit_code() {
         &[],
         &["account"],
         &["account", "nothing"],
-        &["account", "registerUser"],
+        &["account", "rebindUsers"],
         &[
             "account",
             "registerUser",

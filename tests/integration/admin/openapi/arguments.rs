@@ -81,6 +81,7 @@ pub fn without_shell_advice(help: &str) -> String {
 fn property(argument: &Argument, rule: &Rule) -> Value {
     let mut schema = match &argument.type_ {
         ArgumentType::Boolean => json!({ "type": "boolean" }),
+        // The schema has only the number, so that generated clients keep their type.
         ArgumentType::Integer => json!({ "type": "integer" }),
         ArgumentType::Text => json!({ "type": "string" }),
         ArgumentType::Password => json!({ "type": "string", "format": "password" }),
@@ -89,7 +90,9 @@ fn property(argument: &Argument, rule: &Rule) -> Value {
     };
     if argument.is_list {
         schema = json!({ "type": "array", "items": schema });
-    } else if let [default] = argument.definition.get_default_values() {
+    } else if let [default] = argument.definition.get_default_values()
+        && !argument.defaults_to_only_domain()
+    {
         let text = default.to_string_lossy();
         schema["default"] = match argument.type_ {
             ArgumentType::Text | ArgumentType::Choice(_) => json!(text),

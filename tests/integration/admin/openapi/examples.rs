@@ -19,10 +19,12 @@ pub struct Examples<'a> {
 }
 
 impl Examples<'_> {
-    /// Returns the required arguments, and as few others as the command's parser demands.
+    /// Returns the required arguments, the domain, and as few others as the command's parser demands.
     pub fn request(&self, entry: &CatalogEntry, schema: &Value) -> Value {
-        let (required, optional): (Vec<_>, Vec<_>) =
-            entry.arguments.iter().partition(|a| a.is_required);
+        let (required, optional): (Vec<_>, Vec<_>) = entry
+            .arguments
+            .iter()
+            .partition(|a| a.is_required || a.defaults_to_only_domain());
         let singles = optional.iter().map(|a| vec![*a]);
         let pairs = optional
             .iter()

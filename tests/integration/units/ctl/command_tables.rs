@@ -79,7 +79,9 @@ fn describe_argument(argument: &Arg) -> String {
     let words: Vec<String> = long.into_iter().chain(placeholder(argument)).collect();
     let usage = format!("`{}`", words.join(" "));
     match argument.get_default_values() {
-        [default] if !default.is_empty() => format!("{usage} ({})", default.to_string_lossy()),
+        [default] if !default.is_empty() && !argument.is_hide_default_value_set() => {
+            format!("{usage} ({})", default.to_string_lossy())
+        }
         _ if argument.is_required_set() => format!("**{usage}**"),
         _ => usage,
     }
