@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use meerkat_backends::postgres::{Postgres, tools};
 use meerkat_base::time::{DAY, Millis};
-use meerkat_services::archive::retention::expire_archives;
+use meerkat_services::archive::retention::{expire_archives, maintain_partitions};
 use meerkat_storage::archive::RetentionPolicy;
 use meerkat_storage::jobs::lease::JobLease;
 use meerkat_storage::*;
@@ -213,6 +213,26 @@ async fn partition_job_ends_under_a_lease_of_one_second() {
     assert_eq!(report.expect("maintains").dropped.len(), 2);
     let invalid = "SELECT count(*) FROM pg_index WHERE NOT indisvalid";
     assert_eq!(number(&url, invalid).await, 0);
+}
+
+#[tokio::test]
+async fn partitions_stay_for_the_retention_of_rooms() {
+    let url = PostgresServer::prepared().await;
+    let store = open(&url).await;
+    let (romeo, juliet) = pair(&store).await;
+    aged(&url, 2, romeo, juliet).await;
+    let now = month(&url, 0).await + 30 * DAY;
+    let mut job_lease = JobLease::new(store.clone(), Job::Partitions, "test".into());
+    for (rooms, dropped) in [("'none'", 0), ("365", 0), ("10", 2)] {
+        let text = format!(
+            "general.hosts = ['example.com']
+            modules.mam.retention_days = 30
+            modules.muc.retention_days = {rooms}"
+        );
+        let config = meerkat_config::parse(&text, Path::new("test"), &[]).expect("a configuration");
+        let report = maintain_partitions(&mut job_lease, &config, now).await;
+        assert_eq!(report.expect("maintains").dropped.len(), dropped, "{rooms}");
+    }
 }
 
 #[tokio::test]

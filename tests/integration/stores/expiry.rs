@@ -18,6 +18,7 @@ use crate::stores::fixture::{Fixture, draft};
 crate::on_every_store![
     only_owners_with_old_entries_are_found,
     bounds_span_the_archived_messages,
+    rooms_have_their_own_retention,
     old_messages_leave_the_queue_and_stay_in_the_archive,
 ];
 
@@ -81,6 +82,30 @@ async fn bounds_span_the_archived_messages(fixture: Fixture) {
     for (end, id) in [(PageEnd::Oldest, oldest), (PageEnd::Newest, newest)] {
         let ends = store.archive_ends(&owners, end).await;
         assert_eq!(ends, Ok([(juliet, id)].into()), "{end:?}");
+    }
+}
+
+async fn rooms_have_their_own_retention(fixture: Fixture) {
+    let mut owners = Vec::new();
+    for domain in ["", "conference.", "muclight."] {
+        owners.push(fixture.create(&format!("juliet@{domain}example.com")).await);
+    }
+    for days in [40, 20, 5] {
+        let drafts = owners.iter().map(|owner| aged(days, *owner, ARCHIVED));
+        fixture.save(drafts.collect()).await;
+    }
+    let mut job_lease = JobLease::new(fixture.store.clone(), Job::Retention, "test".into());
+    for (rooms, expected) in [("'none'", [2, 3, 3]), ("10", [2, 1, 1])] {
+        let text = format!("modules.mam.retention_days = 30\nmodules.muc.retention_days = {rooms}");
+        let expired = expire_archives(&mut job_lease, &config(&text), NOW).await;
+        expired.expect("expires");
+        for (owner, left) in owners.iter().zip(expected) {
+            let all = ArchiveFilter::default();
+            assert_eq!(
+                fixture.store.count_archived(*owner, &all, 9).await,
+                Ok(left)
+            );
+        }
     }
 }
 

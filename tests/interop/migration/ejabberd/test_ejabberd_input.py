@@ -2,6 +2,7 @@
 import gzip
 import hashlib
 import hmac
+import re
 import sqlite3
 import subprocess
 from base64 import b64encode
@@ -80,6 +81,23 @@ def test_dump_cut_between_records_is_noticed(new_target, dump):
     # A record of a later table proves that the messages were deleted.
     assert "archive_msg" not in advice([*messages[:20], "{custom,1,2}."])
     assert "archive_msg 5," in advice(messages[:5], "--finish", "--replace-sources")
+
+
+def test_overridden_room_settings_are_named_with_their_keys(new_target, dump):
+    rooms = {
+        "quiet": "{allow_user_invites,false},{mam,true}",
+        "closed": "{allow_user_invites,false},{members_only,true},{mam,true}",
+        "open": "{allow_user_invites,true},{mam,false},{max_users,500}",
+    }
+    source = dump(ACCOUNT, *(f'{{muc_room,{{<<"{name}">>,<<"conference.example.com">>}},[{rooms[name]}]}}.' for name in rooms))
+
+    def named(modules):
+        advice = new_target({"modules": modules}).import_from("ejabberd", source, "--dry-run")["advice"]
+        return {it["key"]: re.findall(r"(\w+)@conference", it["message"]) for it in advice if "@conference" in it["message"]}
+
+    assert named({}) == {"modules.muc.inviters": ["quiet"]}
+    assert named({"muc": {"inviters": "configured", "occupants": 100}, "mam": {"enforce": True}}) \
+        == {"modules.muc.occupants": ["open"], "modules.mam.enforce": ["open"]}
 
 
 def test_damaged_records_are_losses_with_their_lines(new_target, dump):
