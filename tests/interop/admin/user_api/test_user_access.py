@@ -99,6 +99,17 @@ def test_users_are_not_audited(server):
 
 
 @pytest.mark.long
+def test_name_patterns_apply_to_the_names_that_a_user_chooses(start_server):
+    api = as_user(start_server({"modules": {"muc": {"name_patterns": ["^team-"]}}}).account())
+    light = {"mucDomain": f"muclight.{DOMAIN}"}
+    for refused in (api.mutate("muc.createInstantRoom", "jid", room=f"hall@{MUC_SERVICE}", nick="x"),
+                    api.mutate("muc_light.createRoom", "jid", id="hall", **light)):
+        assert "does not allow that name" in str(refused.errors)
+    assert api.mutate("muc.createInstantRoom", "jid", room=f"team-hall@{MUC_SERVICE}", nick="x").value
+    assert api.mutate("muc_light.createRoom", "jid", **light).value
+
+
+@pytest.mark.long
 def test_the_settings_for_clients_apply(start_server):
     modules = {"register": {"self_service": False}, "muc": {"rooms_per_day": 0}, "upload": {"files_per_day": 1},
                "vcard": {"enabled": False}}
