@@ -1,4 +1,5 @@
 """The daily backups, and the check `backup` of `doctor` (docs/operate/backup.md)."""
+import fcntl
 import os
 import re
 import shutil
@@ -46,8 +47,10 @@ def names(directory):
 
 
 def todays(daily):
-    """Waits for today's backup, and for the end of its run."""
-    eventually(lambda: (daily / name()).exists() and not (daily / ".unfinished").exists(), "today's backup")
+    """Waits for today's backup, and for the end of its run, which releases the lock."""
+    eventually((daily / name()).exists, "today's backup")
+    with open(daily / ".lock") as lock:
+        eventually(lambda: fcntl.flock(lock, fcntl.LOCK_SH | fcntl.LOCK_NB) is None, "the lock", ignore=BlockingIOError)
     return daily / name()
 
 
@@ -83,7 +86,7 @@ def test_backups_share_uploads_and_each_restores_alone(start_server, scheduled, 
     assert [path for path in [daily, *daily.rglob("*")] if path.stat().st_mode & 0o077 and path.name != "created.txt"] == []
     assert not (newer / "meerkat.toml").exists(), "this configuration has a password"
     assert has(findings(server, "backup"), "ok", f"the last of 3 in {daily}")
-    assert abs(gauge(server, 'timestamp_seconds{kind="daily"}') - time.time()) < 120
+    eventually(lambda: abs(gauge(server, 'timestamp_seconds{kind="daily"}') - time.time()) < 120, "the metric")
 
     archive = subprocess.run(["tar", "-C", newer, "-c", "."], capture_output=True, check=True).stdout
     restored = Server(tmp_path / "restored")
@@ -104,8 +107,8 @@ def test_retention_deletes_only_the_oldest_daily_backups(start_server, scheduled
     # The clock was wrong once, and the machine was off for a year.
     for days in (-400, 3650, -2, -1):
         redate(todays(daily), days)
-    todays(daily)
-    assert names(daily) == sorted([*foreign, "meerkat-kept", name(-2), name(-1), name()])
+    kept = sorted([*foreign, "meerkat-kept", name(-2), name(-1), name()])
+    eventually(lambda: names(daily) == kept, lambda: f"{kept} instead of {names(daily)}")
 
     before = (daily / name() / "created.txt").read_text()
     server.stop()
