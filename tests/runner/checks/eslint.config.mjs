@@ -18,7 +18,8 @@ export default [
     },
   },
   {
-    files: ["priv/console/**", "docs/**", "server/transport/src/http/pages/{account,invite,page}.js"],
+    files: ["priv/console/**", "docs/**",
+      "server/transport/src/http/pages/{account,chat-login,front,invite,page,self-service}.js"],
     languageOptions: { globals: globals.browser },
   },
   // Test scripts run in Node.js, and pass functions to the browser.

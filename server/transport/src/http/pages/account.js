@@ -155,7 +155,7 @@ function describeDevice({ id, name, software, connected, lastSeen, hasAccess, cr
     password && text("usesPassword", password.name),
     push && text("pushThrough", push),
   ];
-  const title = name || software || text("unnamed");
+  const title = name?.startsWith("converse.js-") ? text("chatLink") : name || software || text("unnamed");
   return { id, title, facts: facts.filter(Boolean).map(String), badge: connected ? text("connected") : "" };
 }
 

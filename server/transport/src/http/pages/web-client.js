@@ -126,6 +126,21 @@ function showSite({ api }) {
   });
 }
 
+// Converse.js has a button without a name, and links without a target, which the keyboard cannot reach.
+function improveAccessibility({ api }) {
+  api.elements.define("converse-popover", class extends api.elements.registry["converse-popover"] {
+    updated(changes) {
+      super.updated(changes);
+      this.querySelector("button")?.setAttribute("aria-label", this.title);
+    }
+  });
+  const controls = "converse-root a:not([href], .site-home)";
+  addEventListener("keydown", ({ key, target }) => {
+    if (key === "Tab") document.querySelectorAll(`${controls}:not([tabindex])`).forEach((link) => link.setAttribute("tabindex", "0"));
+    else if (key === "Enter" && target.matches(controls)) target.click();
+  }, true);
+}
+
 // Enables push notifications for the time when this page is closed (docs/features/push.md).
 async function enablePush({ api }) {
   const { stx } = converse.env;
@@ -158,6 +173,7 @@ converse.plugins.add("meerkat", {
   async initialize() {
     const { api } = this._converse;
     showSite(this._converse);
+    improveAccessibility(this._converse);
     if (server.singleSignOn) followSignOut(api);
     else if (!server.guests) followLocalLogin(this._converse);
     if (!server.guests) followNames(this._converse);
