@@ -92,8 +92,8 @@ def check_conversation(guide, checkout):
 
 def check_web_client():
     direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-    page = direct.open("http://localhost:5280/").read().decode()
-    script = re.search(r"""src=["']/?([^"']*converse[^"']*)""", page)
+    page = direct.open("http://localhost:5280/chat/").read().decode()
+    script = re.search(r"""src=["']\.\./([^"']*converse[^"']*)""", page)
     assert script, page
     assert direct.open(f"http://localhost:5280/{script[1]}").status == 200
 

@@ -54,7 +54,7 @@ async fn connections_are_limited() {
             let mut stream = TcpStream::connect(fixture.plain)
                 .await
                 .expect("a connection");
-            let request = b"GET / HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n";
+            let request = b"GET /missing HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n";
             let _ = tokio::io::AsyncWriteExt::write_all(&mut stream, request).await;
             let mut answer = String::new();
             if stream
@@ -112,7 +112,7 @@ async fn keep_alive_outlasts_the_idle_timeout_of_load_balancers() {
         .expect("a connection");
     for _ in 0..3 {
         stream
-            .write_all(b"GET / HTTP/1.1\r\nHost: x\r\n\r\n")
+            .write_all(b"GET /missing HTTP/1.1\r\nHost: x\r\n\r\n")
             .await
             .expect("sent");
         let mut answer = [0; 1024];

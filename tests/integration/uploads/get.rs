@@ -163,7 +163,7 @@ async fn other_paths_are_not_found() {
     let path = fixture.uploaded("a.txt", None, b"hi").await;
     let name = path.split('/').nth(2).expect("a name");
     for path in [
-        "/".to_owned(),
+        "/missing".to_owned(),
         "/upload".to_owned(),
         format!("/upload/{name}"),
         format!("/upload/{name}/b.txt"),

@@ -109,11 +109,11 @@ async def uses_room_and_uploads(party, base_url):
 
 
 async def loads_web_client(base_url):
-    page = (await fetch(f"{base_url}/")).decode()
-    links = re.findall(r'(?:src|href)="([^"]+\.(?:js|css))"', page)
-    assert links, page
-    for link in [*links, "web-client/converse.min.js"]:
-        assert await fetch(urljoin(f"{base_url}/", link))
+    for url, expected in ((f"{base_url}/", 'href="chat/" >'), (f"{base_url}/chat/", "converse.min.js")):
+        page = (await fetch(url)).decode()
+        assert expected in page, page
+        for link in re.findall(r'(?:src|href)="([^"]+\.(?:js|css))"', page):
+            assert await fetch(urljoin(url, link))
     async with aiohttp.ClientSession() as session:
         async with session.ws_connect(f"{base_url}/ws-xmpp", protocols=["xmpp"], origin=base_url) as socket:
             await socket.send_str(f"<open xmlns='urn:ietf:params:xml:ns:xmpp-framing' to='{DOMAIN}' version='1.0'/>")

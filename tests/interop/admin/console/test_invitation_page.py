@@ -1,4 +1,6 @@
 """The page of invitations and password reset links, in Chromium."""
+from urllib.parse import parse_qs, urlsplit
+
 import pytest
 from meerkat_tests import http
 from meerkat_tests.filter_service import REJECT, FilterService
@@ -33,10 +35,28 @@ def test_page_has_the_operators_name_and_logo_and_the_visitors_language(start_se
 def test_visitors_platform_comes_first(site, browser, agent, size, app, first):
     browser.open(page_of(site, site.call("invite/create", domain=DOMAIN)), size=size, agent=agent)
     assert browser.text("#recommended strong") == app
-    assert browser.evaluate("document.querySelector('section').id") == first
+    assert browser.evaluate("document.querySelector('section:not([hidden])').id") == first
     assert browser.evaluate("document.querySelector('#phone svg').checkVisibility()") == (size == DESKTOP)
     assert browser.evaluate("document.documentElement.scrollWidth") <= size[0]
     assert browser.problems() == []
+
+
+@pytest.mark.long
+def test_installing_comes_first_and_google_play_gets_the_invitation(site, browser):
+    def play_link():
+        return parse_qs(urlsplit(browser.evaluate("document.querySelector('#recommended a').href")).query)
+
+    link = site.call("invite/create", domain=DOMAIN, username=unique("o.k"))
+    browser.open(page_of(site, link), size=PHONE, agent=ANDROID)
+    assert browser.texts("ol > li:not([hidden]) h3") == ["Install the app", "Open your link in it"]
+    assert browser.texts("#app .primary") == ["Google Play"]
+    # Google Play decodes the parameter once, and Conversations parses the result as a URI.
+    assert play_link() == {"id": ["eu.siacs.conversations"], "referrer": [link["uri"]]}
+    browser.evaluate("addEventListener('click', (event) => event.preventDefault())")
+    browser.click("Google Play", role="link")
+    assert browser.texts("#app .primary") == ["Open in the app"]
+    browser.open(page_of(site, site.call("invite/resetPassword", user=site.account().jid)), size=PHONE, agent=ANDROID)
+    assert "referrer" not in play_link()
 
 
 @pytest.mark.long
@@ -52,6 +72,15 @@ def test_errors_stand_beside_their_field(site, browser):
     browser.click("Konto erstellen")
     browser.sees(f"Deine Adresse ist {name}@{DOMAIN}")
     assert site.call("account/checkPassword", user=f"{name}@{DOMAIN}", password="a <long> & 'secret'")["correct"]
+
+
+@pytest.mark.long
+def test_name_that_the_patterns_exclude_is_explained(start_server, browser):
+    server = start_server({"modules": {"register": {"name_patterns": ["!admin"]}}})
+    browser.open(page_of(server, server.call("invite/create", domain=DOMAIN)))
+    browser.fill({"Username": "sysadmin", "Password": "a long secret"})
+    browser.click("Create account")
+    browser.sees("does not allow that username", within="#username-error")
 
 
 @pytest.mark.long
@@ -80,13 +109,17 @@ def test_reset_link_sets_a_password_once(site, browser):
     assert site.call("account/checkPassword", user=jid, password="remembered")["correct"]
     browser.run("reload")
     browser.sees("This link no longer works")
+    browser.sees("Ask the person who sent you this one")
+    browser.click("Your account", role="link")
+    browser.sees("Sign in to manage")
+    assert browser.evaluate("username.value") == jid.partition("@")[0]
 
 
 @pytest.mark.long
 def test_only_the_new_link_of_a_replaced_invitation_works(site, console):
-    old = site.call("invite/create", domain=DOMAIN)
+    old = site.call("invite/create", domain=DOMAIN, note="For the nurse")
     console.visit("invitations")
-    console.click(f"Replace: {old['id']}")
+    console.click("Replace: For the nurse")
     console.submit("Replace link")
     console.sees("Share this invitation")
     new = {"uri": console.evaluate("[...document.querySelectorAll('dialog input')].at(-1).value")}

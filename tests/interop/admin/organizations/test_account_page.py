@@ -48,7 +48,7 @@ def test_page_shows_a_devices_name_as_text(server, browser, log_in):
     browser.sees(name, within="#devices")
     assert browser.evaluate("document.documentElement.scrollWidth") <= PHONE[0]
     browser.evaluate("document.querySelector('#devices button').click()")
-    browser.sees(name, within="dialog")
+    browser.sees(name, within="dialog[open]")
     browser.click("Widerrufen")
     browser.sees("kennt aber vielleicht dein Passwort")
     device.experiences("disconnected")

@@ -67,7 +67,7 @@ def test_from_keycloak_to_a_chat(tmp_path, start_server, name_server):
         )
         assert "serves its metadata" in run(text_of("Configure Meerkat", "sh"))
 
-        sign_in(romeo, f"{site}/", "romeo")
+        sign_in(romeo, f"{site}/chat/", "romeo")
         romeo.run("waitFor", "document.querySelector('.add-contact')")
         sign_in(juliet, f"{site}/account/", "juliet")
         juliet.sees(f"Signed in as juliet@{DOMAIN}")

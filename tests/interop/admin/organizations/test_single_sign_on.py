@@ -170,7 +170,7 @@ def test_redirect_leads_only_to_fixed_paths(site):
     for path in ("login", "login?moved", "login?domain=evil.example"):
         assert "evil" not in visitor.get(path, {"Host": "evil.example", "X-Forwarded-Host": "evil.example"}).headers["Location"]
     url = visitor.get(f"login?next=chat&domain={OTHER_DOMAIN}").headers["Location"]
-    assert visitor.get(visitor.authorize(user(unique("user")), url)).headers["Location"] == f"../?domain={OTHER_DOMAIN}"
+    assert visitor.get(visitor.authorize(user(unique("user")), url)).headers["Location"] == f"../chat/?domain={OTHER_DOMAIN}"
 
 
 def test_other_sites_cannot_act_or_read(site):

@@ -37,12 +37,12 @@ http {{
     await lab.listens(address, 443)
 
 
-async def conversation(query):
+async def conversation(path):
     name, address = lab.new_host("chat")
     nodes = await meerkats(3, f'{WEB_CLIENT}general.http_url = "https://{name}"\nmodules.upload.base_url = "https://{name}"')
     await nginx(name, address, nodes)
     invitation = (await nodes[0].data(f"invite create --domain {nodes[0].domain} --uses 2"))["page"]
-    script = lab.Script("converse", url=f"https://{name}/{query}", invitation=invitation, domain=nodes[0].domain)
+    script = lab.Script("converse", url=f"https://{name}/{path}", invitation=invitation, domain=nodes[0].domain)
     await script.expect(step="kill", seconds=200)
     sessions = [session for session in await nodes[0].data("session listSessions") if session["user"].startswith("juliet@")]
     assert len(sessions) == 1 and not any("end=Failed" in node.log() for node in nodes), sessions
@@ -52,11 +52,12 @@ async def conversation(query):
 
 @long
 async def converse_by_websocket():
-    await conversation("")
+    await conversation("chat/")
 
 
 @long
 async def converse_by_bosh():
+    """The front page passes this link on to the web client."""
     await conversation("?bosh")
 
 
@@ -73,7 +74,7 @@ async def a_file_arrives_in_the_first_conversation():
         await server.ctl(f"account registerUser --domain localhost --username {user} --password secret")
     for user, contact in (("romeo", "juliet"), ("juliet", "romeo")):
         await server.ctl(f"roster addContact --user {user}@localhost --contact {contact}@localhost")
-    await lab.Script("first_conversation", url="http://localhost:5280/").expect(step="done", seconds=200)
+    await lab.Script("first_conversation", url="http://localhost:5280/chat/").expect(step="done", seconds=200)
     await server.stop()
 
 

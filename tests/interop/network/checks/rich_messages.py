@@ -86,7 +86,7 @@ async def dino_shows_each_kind(dino, jid):
 @long
 async def converse_shows_messages_from_the_api():
     server, ann, ben, room = await family(WEB_CLIENT)
-    script = lab.Script("rich_messages", url=f"https://{server.domain}:5443/", contact=ann.jid, room=room)
+    script = lab.Script("rich_messages", url=f"https://{server.domain}:5443/chat/", contact=ann.jid, room=room)
     for kind, to in (("chat", None), ("room", room)):
         await script.expect(opened=kind, seconds=120)
         await send_each_kind(server, ann, ben, to)

@@ -19,8 +19,9 @@ async function newcomer(user) {
   const network = await page.createCDPSession();
   await network.send("Network.enable");
   for (const way of ["Sent", "Received"]) network.on(`Network.webSocketFrame${way}`, ({ response }) => appendFileSync(`${user}.xml`, `${way} ${response.payloadData}\n`));
-  await page.goto(url);
-  await logIn(page, user);
+  // The invitation page leads to the web client by WebSocket.
+  if (url.includes("bosh")) await page.goto(url).then(() => logIn(page, user));
+  else await click(page, "#next [data-page=chat]").then(() => page.waitForSelector("converse-roster"));
   return page;
 }
 

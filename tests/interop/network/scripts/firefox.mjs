@@ -32,7 +32,7 @@ const extraPrefsFirefox = {
 };
 const browser = await puppeteer.launch({ browser: "firefox", executablePath: "/usr/bin/firefox-esr", acceptInsecureCerts: true, timeout: 120_000, extraPrefsFirefox });
 try {
-  const page = await open(browser, url);
+  const page = await open(browser, `${url}chat/`);
   await page.evaluate(() => {
     const send = WebSocket.prototype.send;
     WebSocket.prototype.send = function (text) {

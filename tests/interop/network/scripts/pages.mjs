@@ -19,7 +19,12 @@ export async function sees(page, text, within = "body") {
 
 export async function enter(page, fields) {
   await page.bringToFront();
-  for (const [selector, text] of Object.entries(fields)) await (await page.waitForSelector(selector, { visible: true })).type(text);
+  for (const [selector, text] of Object.entries(fields)) {
+    const field = await page.waitForSelector(selector, { visible: true });
+    // The login form may begin with an address.
+    await field.evaluate((element) => element.select());
+    await field.type(text);
+  }
   await page.keyboard.press("Enter");
 }
 
