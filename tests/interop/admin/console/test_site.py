@@ -10,6 +10,7 @@ from meerkat_tests.server import ADMIN, DOMAIN, OTHER_DOMAIN, Server, unique
 from meerkat_tests.waiting import eventually
 from support.browser import DESKTOP, PHONE, Browser
 from support.logins import installed, logs_in
+from support.openid import Provider, Visitor
 
 NAME = "<b>The Capulets"
 BRANDING = {"invites": {"site_name": NAME}, "contact": {"support": ["mailto:nurse@example.com", "javascript:alert(1)"]}}
@@ -240,6 +241,30 @@ def test_every_page_is_accessible_and_has_only_the_operators_brand(verona, brows
     check("#data")
     browser.evaluate("chat.click()")
     check("converse-roster")
+
+
+@pytest.mark.long
+def test_guests_and_users_of_a_provider_chat_without_a_password(tmp_path, browser):
+    provider = Provider(tmp_path / "provider")
+    settings = {"auth": provider.settings(), "domain": [{"name": OTHER_DOMAIN, "auth": {"directory": "anonymous"}}],
+                "modules": {"web_client": {"path": str(installed("web_client"))}}}
+    with Server(tmp_path / "server", settings) as server, provider.serving(server):
+        browser.open(url(server, f"?domain={OTHER_DOMAIN}"))
+        browser.sees(OTHER_DOMAIN, within="converse-user-profile")
+        assert browser.evaluate("document.querySelectorAll('.site-bar a[href]').length") == 0
+
+        (visitor := Visitor(server)).sign_in("juliet")
+        browser.open(url(server))
+        browser.sees("Sign in with your organization")
+        browser.evaluate(f"document.cookie = 'meerkat-account={visitor.cookies['meerkat-account']}'")
+        # A click on a notification opens this link.
+        browser.open(url(server, "#converse"))
+        browser.sees(f"juliet@{DOMAIN}", within="converse-user-profile")
+        browser.click("Account", role="link")
+        browser.click("Delete account")
+        browser.fill({"To confirm, enter your address": f"juliet@{DOMAIN}"})
+        browser.run("press", "Enter")
+        browser.sees("Your account is deleted")
 
 
 @contextmanager

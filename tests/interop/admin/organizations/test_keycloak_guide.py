@@ -88,7 +88,7 @@ def test_from_keycloak_to_a_chat(tmp_path, start_server, name_server):
 
         # The open web client must reconnect after a second sign-in has replaced its browser session.
         with logged(server, "session ended jid=romeo"):
-            romeo.evaluate("void open('account/login')")
+            romeo.evaluate("void open('../account/login')")
         eventually(lambda: server.call("session/listUserSessions", user=f"romeo@{DOMAIN}"), "the web client")
 
         run(f"kcadm.sh update -r example -s directAccessGrantsEnabled=true {OWN_CLIENT}\n")
