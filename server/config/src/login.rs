@@ -55,18 +55,22 @@ impl Config {
         self.has_account_page() && self.is_page_path_free("admin")
     }
 
-    /// Whether the account may use `/admin/`. That must not give it more than XMPP does, so the
-    /// credentials of its sign-in must also suffice for an XMPP session.
+    /// Whether the account may use `/admin/`.
     pub fn may_use_admin_site(&self, account: &BareJid) -> bool {
+        self.admin.site
+            && self.supports_admin_site()
+            && self.general.admins.contains(account)
+            && self.may_act_on_site(account)
+    }
+
+    /// Whether the credentials of the account's sign-in would also suffice for an XMPP session. The
+    /// site must not give it more than XMPP does.
+    pub fn may_act_on_site(&self, account: &BareJid) -> bool {
         let mut listeners = self.listen.c2s.iter();
         let needs_certificate = !self.modules.websocket.enabled
             && !self.modules.bosh.enabled
             && listeners.all(|it| it.client_certificates == crate::ClientCertificates::Required);
-        self.admin.site
-            && self.supports_admin_site()
-            && self.general.admins.contains(account)
-            && !self.c2s.denied_accounts.contains(account)
-            && !needs_certificate
+        !self.c2s.denied_accounts.contains(account) && !needs_certificate
     }
 
     /// An endpoint that was configured at a page's path keeps that.
@@ -140,7 +144,7 @@ settings! {
         /// Store the names of each device and its client software, so that users can identify their
         /// devices.
         now keep_names: bool = true;
-        /// Serve /account/ on the HTTP listeners, where users see and revoke their devices.
+        /// Serve /account/ on the HTTP listeners, where users manage their account and devices.
         restart account_page: bool = true;
     }
 }

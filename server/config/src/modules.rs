@@ -42,7 +42,7 @@ settings! {
         /// BOSH (XEP-0124, XEP-0206): XMPP over HTTP long polling, at /http-bind on the HTTP
         /// listeners.
         section bosh: Bosh = Bosh::default();
-        /// The Converse.js web client, at / on the HTTP listeners.
+        /// The Converse.js web client, at /chat/ on the HTTP listeners.
         section web_client: WebClient = WebClient::default();
         /// Invitations to create an account or to become a contact (XEP-0401, XEP-0445, XEP-0379).
         section invites: Invites = Invites::default();
@@ -93,8 +93,8 @@ settings! {
         /// Let clients create accounts without an invitation. Setting this to false explicitly also
         /// changes the default of `self_service` to false.
         restart enabled: bool = false;
-        /// Let users change their password and delete their account from a client, also while
-        /// registration is disabled.
+        /// Let users change their password and delete their account, from a client or on the account
+        /// page, and export their data there. This also applies while registration is disabled.
         restart self_service: bool = true;
         /// With `enabled`, let anyone register. If false, registration requires an invitation.
         /// Invited users can always register.

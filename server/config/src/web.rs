@@ -49,7 +49,7 @@ settings! {
 }
 
 settings! {
-    /// The Converse.js web client, at / on the HTTP listeners.
+    /// The Converse.js web client, at /chat/ on the HTTP listeners.
     pub struct WebClient {
         /// Serve the web client.
         restart enabled: bool = true;
@@ -76,8 +76,7 @@ settings! {
         /// Let an invitation create an account only while its creator could still create that
         /// invitation. If false, leaving `general.admins` or a change of `who` does not affect it.
         now recheck_creator: bool = true;
-        /// Your name on the account page, and on those of invitations and reset links. Default: the
-        /// domain.
+        /// Your name on the site's pages, including the web client. Default: the domain.
         now site_name: Option<String> = None, like "\"The Capulets\"";
         /// Your logo on those pages: an SVG, PNG, JPEG or WebP file of at most 1 MiB.
         now logo: Option<PathBuf> = None, like "\"/etc/meerkat/logo.svg\"";

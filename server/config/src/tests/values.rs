@@ -6,12 +6,12 @@ use crate::{Limit, MemoryBudget};
 #[test]
 fn sizes_accept_units() {
     let config = read(
-        "[limits]\nmemory_bytes = '2 GiB'\nstanza_bytes = '512KiB'\nbytes_per_second = '1 MB'\n\
+        "[limits]\nmemory_bytes = '2 GiB'\nstanza_bytes = '128KiB'\nbytes_per_second = '1 MB'\n\
          [modules.upload]\ntotal_bytes = '1.5 TB'\n",
     )
     .unwrap();
     assert_eq!(config.limits.memory_bytes, MemoryBudget::Bytes(2 << 30));
-    assert_eq!(config.limits.stanza_bytes, 512 << 10);
+    assert_eq!(config.limits.stanza_bytes, 128 << 10);
     assert_eq!(config.limits.bytes_per_second, Limit::AtMost(1_000_000));
     let total = config.modules.upload.total_bytes;
     assert_eq!(total, Limit::AtMost(1_500_000_000_000));
