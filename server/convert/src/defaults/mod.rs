@@ -150,6 +150,15 @@ pub const DEFAULTS: &[MeerkatDefault] = &[
         decisions: [Converted; 3],
     },
     MeerkatDefault {
+        description: "Archives delivery receipts and read markers",
+        keys: "",
+        decisions: [
+            Noted(notes::archived_markers),
+            Noted(notes::archived_markers),
+            Same,
+        ],
+    },
+    MeerkatDefault {
         description: "Has an inbox and MUC Light",
         keys: "modules.inbox.enabled=true modules.muc_light.enabled=true",
         decisions: [Converted, Off, Off],

@@ -113,6 +113,16 @@ pub(super) fn unsaved_messages(draft: &mut Draft) {
     );
 }
 
+pub(super) fn archived_markers(result: &Config, draft: &mut Draft) {
+    if result.modules.mam.enabled {
+        draft.note_setting(
+            "modules.mam",
+            Label::Changed,
+            "archives also have delivery receipts and read markers, with their times",
+        );
+    }
+}
+
 pub(super) fn federation_security(_: &Config, draft: &mut Draft) {
     if draft.is_federated() {
         draft.note_setting(

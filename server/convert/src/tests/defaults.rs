@@ -287,6 +287,7 @@ fn delivered_messages_stay_off_the_disk_or_are_reported() {
     assert_each_warns(mongooseim::BASE, &[("", "messages.save: less private")]);
     let archiving = convert(&format!("{}[modules.mod_mam.pm]", mongooseim::BASE)).unwrap();
     archiving.assert_notes("messages.save: changed");
+    archiving.assert_notes("receipts and read markers");
 }
 
 #[test]

@@ -90,13 +90,14 @@ def test_occupant_invites_only_with_the_owners_permission(serve, user, source, p
 
 
 @pytest.mark.parametrize(("network", "refusals"), [
-    ("127.0.0.0/8", {"root": "conflict", "tybalt": "may not log in"}),
+    ("127.0.0.0/8", {"root": "conflict", "tybalt": "may not log in", "bot7": "not-acceptable"}),
     ("192.0.2.0/24", {"juliet": "your network"}),
 ])
 def test_rules_for_registration_and_login(serve, network, refusals):
     server = serve(EJABBERD + f"""registration_timeout: infinity
 access_rules: {{c2s: [deny: {{user: tybalt}}, allow]}}
-modules: {{mod_register: {{access: [deny: {{user: root}}, allow], ip_access: {{allow: {{ip: {network}}}}}}}}}""")
+modules: {{mod_register: {{access: [deny: {{user: root}}, deny: {{user_glob: 'bot?'}}, allow],
+  ip_access: {{allow: {{ip: {network}}}}}}}}}""")
 
     async def sign_up(name):
         stream = await Stream.open(server.address, server.starttls, DOMAIN)
