@@ -101,7 +101,8 @@ impl SelfService {
     /// Registration (XEP-0077), except that a sign-in at the provider may delete its account.
     pub fn allowed(&self, jid: &BareJid) -> Result<AllowedActions, SelfServiceError> {
         let (router, config) = (self.router()?, self.config.load());
-        let is_enabled = router.modules().account_features.contains(&ns::REGISTER);
+        let may_act = config.may_act_on_site(jid);
+        let is_enabled = may_act && router.modules().account_features.contains(&ns::REGISTER);
         let backend = config.account_backend(jid);
         let may_delete = match backend {
             AuthBackend::Internal => true,
@@ -111,7 +112,7 @@ impl SelfService {
             _ => config.modules.register.enabled,
         };
         Ok(AllowedActions {
-            name: display_name::is_supported(&router),
+            name: may_act && display_name::is_supported(&router),
             password: is_enabled && backend == AuthBackend::Internal,
             export: is_enabled && self.exporter.get().is_some(),
             delete: is_enabled && may_delete,
