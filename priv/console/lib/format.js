@@ -25,7 +25,7 @@ export function compact(value) {
 /** @param {number} value */
 export function bytes(value) {
   const power = Math.min(Math.floor(Math.log2(Math.max(value, 1)) / 10), BYTE_UNITS.length - 1);
-  return `${number(value / 1024 ** power)} ${BYTE_UNITS[power]}`;
+  return `${number(value / 1024 ** power)}\u00a0${BYTE_UNITS[power]}`;
 }
 
 /**

@@ -41,13 +41,14 @@ export function createAccount(domains, domain) {
  */
 export function announce(domains, domain) {
   ask({
-    title: "Announcement",
-    description: "All accounts of the domain that are online receive this message. It is not stored for the others.",
+    title: t("Announcement"),
+    description: t("All accounts of the domain that are online receive this message. It is not stored for the others."),
     fields: [
       domainField(domains, domain),
-      textArea("body", "Message", { attributes: { rows: 6, spellcheck: "true", autocapitalize: "sentences" } }),
+      textArea("body", t("Message"), { attributes: { rows: 6, spellcheck: "true", autocapitalize: "sentences" } }),
     ],
-    submit: "Send announcement",
+    submit: t("Send announcement"),
+    done: t("The announcement was sent"),
     run: (value) => call("account/announce", { domain: value("domain"), body: value("body") }),
   });
 }

@@ -26,7 +26,7 @@ export function accountsPage({ query }) {
     const defaults = { domain: domains[0] ?? "", search: "", status: "", task: "" };
     const { chosen, choose, results } = filtered(query, defaults, (filters) => accountTable(filters, columns(isForReset)));
     const domainFilter = filter(t("Domain"), domains, chosen.domain, choose("domain"));
-    const box = searchBox(t("Search by username"), chosen.search, (text) => {
+    const box = searchBox(SITE ? t("Search") : "Search by username", chosen.search, (text) => {
       // A pasted JID selects its domain.
       const named = text.includes("@") && splitJid(text).domain.toLowerCase();
       if (named && domains.includes(named)) domainFilter.value = chosen.domain = named;
@@ -34,7 +34,9 @@ export function accountsPage({ query }) {
     });
     fill(actions, !isForReset && accountActions(domains, chosen));
     /** @type {import("../ui/fields.js").Choice[]} */
-    const statuses = [["", t("Any status")], ["online", t("Online")], ["offline", t("Offline")], ["banned", t("Banned")]];
+    const statuses = [
+      ["", SITE ? t("All") : "Any status"], ["online", t("Online")], ["offline", t("Offline")], ["banned", t("Banned")],
+    ];
     const statusFilter = !isForReset && filter(t("Status"), statuses, chosen.status, choose("status"));
     return [h("div", { class: "toolbar" }, box, statusFilter, domains.length > 1 && domainFilter), results];
   }, { isOnce: true });
@@ -68,11 +70,12 @@ export function adminBadge({ admin }) {
  */
 function accountActions(domains, chosen) {
   return [
-    may("account/announce") && button("Announce", () => announce(domains, chosen.domain)),
     may("invite/create") && button(t("Invite"), () => createInvitation(domains, chosen.domain),
       { icon: "invitations", kind: SITE ? "primary" : undefined }),
     may("account/registerUser") && button(t("New account"), () => createAccount(domains, chosen.domain),
       { icon: "add", kind: SITE ? undefined : "primary" }),
+    may("account/announce") && button(t("Announce"), () => announce(domains, chosen.domain),
+      { kind: SITE ? "quiet" : undefined }),
   ];
 }
 

@@ -29,11 +29,12 @@ export function overviewPage(_route, signal) {
   const readyBadge = h("span", {}, badge("Ready", may("server/doctor") ? "neutral" : "ok"));
   const health = may("server/doctor") && healthCard(({ failed }) =>
     fill(readyBadge, failed > 0 ? badge(counted(failed, "issue"), "warning") : badge("Ready", "ok")));
+  const { element, offer } = charts(sessions, signal);
   return [
-    pageHeader("Overview", { description }),
+    pageHeader("Overview", { description, actions: offer }),
     summary(description, sessions, readyBadge),
     may("stat/usage") && usageTiles(),
-    h("div", { class: "overview" }, health, charts(sessions, signal)),
+    h("div", { class: "overview" }, health, element),
   ];
 }
 
@@ -71,6 +72,7 @@ function readiness({ ready, memory }) {
 }
 
 /**
+ * Returns the charts, and the button that shows them while the server is quiet.
  * @param {HTMLElement} sessions The key figure that follows the first chart.
  * @param {AbortSignal} signal
  */
@@ -126,7 +128,7 @@ function charts(sessions, signal) {
     memory.element.hidden = !gauge("memoryBytes").some(({ value }) => value > 0);
     for (const { draw } of all) draw();
   }, signal);
-  return h("div", {}, offer, element);
+  return { element, offer };
 }
 
 /** The counters cover all domains, so a caller that is limited to some gets only their counts, without polling. */

@@ -5,7 +5,7 @@ import { h } from "../lib/dom.js";
 import { bytes, number, timeToTheMinute } from "../lib/format.js";
 import { plural, t } from "../lib/texts.js";
 import { loader } from "../ui/loader.js";
-import { badge, meter, tile, tiles, time } from "../ui/parts.js";
+import { meter, tile, tiles, time } from "../ui/parts.js";
 
 /** @import { Usage } from "../lib/types.js" */
 
@@ -33,7 +33,7 @@ function storageTile({ databaseBytes, uploadBytes, uploadLimitBytes: limit, disk
 function backupTile({ lastBackup }) {
   const element = lastBackup
     ? tile(t("Last backup"), time(lastBackup), timeToTheMinute(lastBackup))
-    : tile(t("Last backup"), badge(t("None"), "warning"), t("The server knows of no backup."));
+    : tile(t("Last backup"), t("None"), t("No daily backup was found."));
   element.classList.add("in-words");
   return element;
 }
