@@ -62,7 +62,7 @@ def test_monitor_token_sees_no_accounts_and_no_actions(site, browser):
     juliet = site.account("juliet")
     browser.sign_in(site, site.create_token("monitor"))
     text = visit_all(browser, ["Overview", "Domains", "Federation", "Cluster", "Webhooks", "Jobs", "Commands"])
-    assert "Messages per second" in text and "countUsers" in text
+    assert "Active this week" in text and "countUsers" in text
     assert [word for word in (juliet.jid, "Add domain", "registerUser", "Health checks") if word in text] == []
     assert "You have no access" in browser.visit(f"accounts/{juliet.jid}")
 

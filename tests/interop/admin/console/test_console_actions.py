@@ -18,15 +18,18 @@ def test_account_is_created_changed_banned_and_deleted(site, console):
     console.sees(jid, within="h1")
     assert site.call("account/checkPassword", user=jid, password="first password")["correct"]
 
-    console.click("Change password")
+    console.click("Reset password")
+    console.click("Set it myself", role="radio")
     console.click("Generate")
-    generated = console.evaluate("document.querySelector('dialog input').value")
-    console.submit("Change password")
+    generated = console.evaluate("document.querySelector('dialog [name=password]').value")
+    console.submit("Continue")
     assert site.call("account/checkPassword", user=jid, password=generated)["correct"]
 
-    console.click("Recover")
+    console.click("Reset password")
+    console.click("Set it myself", role="radio")
     console.fill({"New password": "third password"})
-    console.click("Recover account")
+    console.click("A device is lost, or someone else has access", role="checkbox")
+    console.click("Continue")
     console.sees("0 push registrations", within="dialog")
     console.sees("Not ended", within="dialog")
     console.click("Done")
@@ -73,7 +76,7 @@ def test_session_contact_and_file_of_an_account_are_removed(site, console, log_i
         console.click(button)
         console.submit(confirmation)
     console.sees("No client is connected")
-    console.sees("The roster is empty")
+    console.sees("This account has no contacts")
     assert [file["file"] for file in site.call("upload/list", user=juliet.jid)] == ["vial.png"]
 
 
@@ -81,6 +84,7 @@ def test_invitation_is_shown_as_a_qr_code_and_revoked(site, console):
     name = unique("guest")
     console.visit("invitations")
     console.click("New invitation")
+    console.click("More options", role=None)
     console.submit("Create invitation", {"Reserved username": name})
     console.sees("Share this invitation")
     # The top edge of a finder pattern has seven dark modules.
@@ -88,7 +92,7 @@ def test_invitation_is_shown_as_a_qr_code_and_revoked(site, console):
     assert f"xmpp:{name}@{DOMAIN}?" in console.evaluate("[...document.querySelectorAll('dialog input')].at(-1).value")
     console.click("Done")
     [invitation] = [entry for entry in site.call("invite/list") if entry["username"] == name]
-    console.click(f"Revoke: {invitation['id']}")
+    console.click(f"Revoke: {name}@{DOMAIN}")
     console.submit("Revoke invitation")
     assert invitation not in site.call("invite/list")
 
@@ -234,7 +238,7 @@ def test_account_is_banned_by_keyboard_alone(site, console):
     console.run("type", f"/{tybalt.user}@")
     console.run("waitFor", "document.querySelectorAll('tbody tr').length === 1")
     activate(tybalt.jid)
-    console.sees("Change password")
+    console.sees("Reset password")
     activate("Ban")
     console.run("press", "Escape")
     assert focused() == "Ban"
@@ -245,16 +249,22 @@ def test_account_is_banned_by_keyboard_alone(site, console):
 
 
 def test_group_is_created_filled_and_deleted(site, console):
-    name, members = unique("Capulets"), [site.account().jid for _ in range(2)]
+    name, members = unique("Capulets"), [site.account(name).jid for name in ("sampson", "gregory")]
     console.visit(f"groups?domain={DOMAIN}")
     console.click("New group")
     console.submit("Create group", {"Name": name})
     console.click(name, role="link")
     console.click("Add members")
-    console.submit("Add members", {"Accounts": ", ".join(members)})
+    for member in members:
+        console.fill({"Search by username": member})
+        user = member.partition("@")[0]
+        console.run("waitFor", f"document.querySelector('.suggestions').innerText.trim() === '{user}'")
+        console.click(user, role="checkbox")
+    console.submit("Add members")
     assert sorted(site.call("group/details", domain=DOMAIN, name=name)["members"]) == sorted(members)
     console.click("Change room")
-    console.submit("Save room", {"Room": (room := f"{name.lower()}@conference.{DOMAIN}")})
+    console.submit("Save room", {"Room": name.lower()})
+    room = f"{name.lower()}@conference.{DOMAIN}"
     assert site.call("group/details", domain=DOMAIN, name=name)["room"] == room
     site.call("muc/deleteRoom", room=room)
     console.visit(f"groups?domain={DOMAIN}")
@@ -277,13 +287,13 @@ def test_reach_is_shown_set_and_never_ends_unannounced(site, console):
     console.click(name, role="link")
     console.click("Change reach")
     console.submit("Save reach", {"Reach": "contacts"})
-    console.sees("Reach: Contacts only")
+    console.sees("Contacts only", within=".facts")
     console.click("Rename")
     console.submit("Rename group", {"Name": (name := unique("Kids"))})
     console.sees(name, within="h1")
     assert site.call("group/details", domain=DOMAIN, name=name)["reach"] == "contacts"
     console.click(f"Remove: {child}")
-    console.sees("“Contacts only” ends for this account", within="dialog")
+    console.sees(f"“Contacts only” ends for {child}", within="dialog")
     console.click("Cancel")
     console.click("Delete group")
     console.sees("“Contacts only” ends for 1 member", within="dialog")
@@ -302,6 +312,6 @@ def test_sender_is_blocked_and_reset_link_is_created(site, console):
     console.visit("spam")
     console.sees("Blocked for everyone")
     console.visit(f"accounts/{site.account().jid}")
-    console.click("Reset link")
-    console.click("Create link")
+    console.click("Reset password")
+    console.click("Continue")
     console.sees("Valid once", within="dialog")

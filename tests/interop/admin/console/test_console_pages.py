@@ -33,11 +33,13 @@ def test_every_page_loads_and_markup_stays_text(site, browser, log_in):
     browser.open(site.ctl("console"))
     assert "token" not in browser.evaluate("location.href")
     assert browser.texts("nav a") == list(PAGES.values())
+    assert browser.evaluate("(({scrollHeight, clientHeight}) => scrollHeight - clientHeight)(document.querySelector('nav'))") == 0
     for path in {**PAGES, **with_markup, "commands/account/registerUser": None}:
         text = browser.visit(path)
         assert browser.texts(".state.failed, main img, main b") == [], path
         assert text.count(MARKUP) >= with_markup.get(path, 0), path
         assert path not in PAGES or browser.text("h1") == PAGES[path]
+        assert browser.violations() == [], path
     # This server has no webhook, which the API reports with the status 404.
     assert [problem for problem in browser.problems() if "/v1/events/status" not in problem] == []
 
@@ -45,10 +47,11 @@ def test_every_page_loads_and_markup_stays_text(site, browser, log_in):
 @pytest.mark.long
 def test_no_page_is_wider_than_a_phone(site, browser, log_in):
     with_long_text = create_pages_with("W" * 120, site, log_in)
-    browser.sign_in(site, size=PHONE)
+    browser.sign_in(site, size=PHONE, scheme="dark")
     for path in {**PAGES, **with_long_text, "commands/muc/changeRoomConfiguration": None}:
         browser.visit(path)
         assert browser.evaluate("document.documentElement.scrollWidth") <= PHONE[0], path
+        assert browser.violations() == [], path
     browser.visit(next(iter(with_long_text)))
     browser.click("Delete")
     assert browser.evaluate("(({scrollWidth, clientWidth}) => scrollWidth - clientWidth)(document.querySelector('dialog'))") == 0
@@ -63,6 +66,8 @@ def test_no_page_is_wider_than_a_phone(site, browser, log_in):
 def test_charts_follow_the_traffic(site, browser, log_in):
     romeo = log_in(site.account("romeo"))
     browser.sign_in(site)
+    assert "per second" not in browser.text()
+    browser.click("Show live charts")
     browser.sees("Sessions\n1", within=".chart .legend")
     for _ in range(20):
         romeo.say(romeo.account.jid, "hello")

@@ -35,6 +35,8 @@ def test_reported_message_is_removed_and_its_sender_banned_for_a_day(site, conso
     console.sees(MARKUP)
     console.sees("does not have this message")
     console.click(f"Ban: {tybalt.jid}")
+    for option in ("Remove all their messages", "Dismiss the reports"):
+        console.click(option, role="checkbox")
     console.submit("Ban account", {"Duration": "86400"})
     left = datetime.fromisoformat(site.call("account/getBan", user=tybalt.jid)["until"]) - datetime.now(UTC)
     assert timedelta(hours=23) < left <= timedelta(days=1)
