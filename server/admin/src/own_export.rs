@@ -12,6 +12,7 @@ use parking_lot::Mutex;
 use serde_json::{Value, json};
 use tokio::sync::mpsc;
 
+use crate::commands::account::EXPORT_DATA;
 use crate::commands::account::export_document::ExportDocument;
 use crate::{Admin, Caller, Code, HttpLogin, Interface, Output, Refusal};
 
@@ -41,7 +42,7 @@ impl AccountExporter for OwnExport {
             let admin = admin.ok_or_else(|| interrupted("the server is stopping"))?;
             let document = ExportDocument::new(Vec::new(), String::new());
             let mut download = Download { document, chunks };
-            let run = admin.call_with(&caller, "account/exportData", arguments, &mut download);
+            let run = admin.call_with(&caller, EXPORT_DATA.command, arguments, &mut download);
             run.await?;
             download.document.end().map_err(interrupted)?;
             download.flush().await

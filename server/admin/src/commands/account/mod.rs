@@ -124,10 +124,14 @@ pub(super) const RULES: &[Rule] = &[
     Rule::manage("account/approveSignIn", Change, &[Account("user")]),
     Rule::manage("account/releaseSignIn", Change, &[Account("user")]),
     Rule::manage("account/rebindUsers", Change, &[Scope("domain")]),
+    EXPORT_DATA,
+];
+
+/// The account page runs this command for its user.
+pub(crate) const EXPORT_DATA: Rule =
     Rule::manage("account/exportData", ReadPrivate, &[Account("user")])
         .for_own_account()
-        .ad_hoc(false),
-];
+        .ad_hoc(false);
 
 /// Arguments of `registerUser`.
 #[derive(Serialize, Deserialize, clap::Args)]
