@@ -156,7 +156,7 @@ fn a_bad_archive_changes_nothing() {
         "uploads/x uploads/hard",
         "--transform s,x,../../../../outside, uploads/x",
         "--transform \"s,.*,$PWD/outside,\" uploads/x",
-        "--transform s,.*,meerkat.toml, uploads/x",
+        "--transform s,.*,fast.key, uploads/x",
     ] {
         shell(
             &server,
@@ -180,6 +180,11 @@ fn a_bad_archive_changes_nothing() {
             .contains("no meerkat.db")
     );
     assert!(data(&server) == before && !server.folder().join("outside").exists());
+    // A daily backup has the configuration. In the data directory, the server would load it.
+    let append = "tar -rf backup.tar --transform s,.*,meerkat.toml, uploads/x";
+    shell(&server, append).done();
+    restore(&server, &server.folder().join("backup.tar"), "--replace").done();
+    assert!(!server.folder().join("data/meerkat.toml").exists());
 }
 
 #[test]
