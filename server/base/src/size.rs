@@ -13,7 +13,8 @@ pub struct InvalidSize;
 /// Parses a number of bytes, or a number with a unit. kB, MB, GB and TB are powers of 1,000, and
 /// KiB, MiB, GiB and TiB are powers of 1,024. Case is ignored, and the final B is optional.
 pub fn parse(text: &str) -> Result<u64, InvalidSize> {
-    let text = text.trim().replace('_', "");
+    // A size that was copied from a web page may have a no-break space.
+    let text = text.trim().replace(['_', '\u{a0}'], "");
     // The library would round a fraction of a byte down.
     if !text.ends_with(char::is_alphabetic) {
         return text.parse().map_err(|_| InvalidSize);
