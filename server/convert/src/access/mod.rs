@@ -239,8 +239,9 @@ impl<'a> Rule<'a> {
         let listed = self.listed().unwrap_or_default();
         let is_granted =
             !admins.is_empty() && admins.iter().all(|admin| listed.contains(&admin.as_str()));
+        let are_all_admins = (listed.iter()).all(|jid| admins.iter().any(|admin| admin == jid));
         draft.set("modules.muc.admins_manage_rooms", is_granted);
-        if self.allowed() != Audience::Nobody && !(is_granted && listed.len() == admins.len()) {
+        if self.allowed() != Audience::Nobody && !(is_granted && are_all_admins) {
             draft.note(
                 self.key,
                 Label::Stricter,

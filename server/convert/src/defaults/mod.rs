@@ -8,7 +8,7 @@ mod notes;
 
 use meerkat_config::Config;
 
-use self::Decision::{Converted, Noted, Off, Same, Written};
+use self::Decision::{Converted, Noted, Off, Same};
 use crate::Format;
 use crate::draft::Draft;
 
@@ -33,8 +33,6 @@ pub enum Decision {
     Converted,
     /// The old server never does this, so the keys become false.
     Off,
-    /// The old server always does something else, which this function writes out.
-    Written(fn(&mut Draft)),
     /// The default stays, and this function adds a note if it applies to the result.
     Noted(fn(&Config, &mut Draft)),
     /// The old server does the same.
@@ -137,11 +135,8 @@ pub const DEFAULTS: &[MeerkatDefault] = &[
     MeerkatDefault {
         description: "Writes each message to disk before delivery",
         keys: "messages.save=always",
-        decisions: [
-            Noted(notes::saved_messages),
-            Written(save_only_undelivered),
-            Written(save_only_undelivered),
-        ],
+        // The other mode can lose acknowledged messages, so only the operator may choose it.
+        decisions: [Noted(notes::saved_messages); 3],
     },
     MeerkatDefault {
         description: "Keeps offline messages, and archives all messages forever",
@@ -214,6 +209,12 @@ pub const DEFAULTS: &[MeerkatDefault] = &[
         decisions: [Noted(notes::occupant_ids), Noted(notes::occupant_ids), Same],
     },
     MeerkatDefault {
+        description: "Lets the members of a non-anonymous room read its member list",
+        keys: "",
+        // Prosody does this only in members-only rooms, and MongooseIM only for chosen roles.
+        decisions: [Noted(notes::member_lists), Same, Noted(notes::member_lists)],
+    },
+    MeerkatDefault {
         description: "Has PEP, and lets all accounts create PubSub nodes",
         keys: "modules.pep.enabled=true modules.pubsub.enabled=true \
             modules.pubsub.creators=everybody",
@@ -277,7 +278,6 @@ pub fn write_old_behavior(format: Format, draft: &mut Draft) {
     for default in DEFAULTS {
         match default.decision(format) {
             Off => default.key_names().for_each(|key| draft.set(key, false)),
-            Written(write) => write(draft),
             Converted | Noted(_) | Same => {}
         }
     }
@@ -291,11 +291,6 @@ pub fn note_differences(format: Format, result: &Config, draft: &mut Draft) {
             note(result, draft);
         }
     }
-}
-
-fn save_only_undelivered(draft: &mut Draft) {
-    draft.set("messages.save", "unless-delivered");
-    notes::unsaved_messages(draft);
 }
 
 /// An HTTP listener that served no logins, but only uploads for example, gets no password form.

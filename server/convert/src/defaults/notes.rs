@@ -100,16 +100,7 @@ pub(super) fn saved_messages(result: &Config, draft: &mut Draft) {
             Label::LessPrivate
         },
         "a message that is not archived is also written to disk until it is delivered; \
-         \"unless-delivered\" avoids that",
-    );
-}
-
-pub(super) fn unsaved_messages(draft: &mut Draft) {
-    draft.note_setting(
-        "messages.save",
-        Label::Changed,
-        "as before, a message that is not archived reaches online users without being written to \
-         disk, so a crash can lose it; remove this key to save every message first",
+         \"unless-delivered\" avoids that, but a crash can then lose it",
     );
 }
 
@@ -174,6 +165,21 @@ pub(super) fn occupant_ids(result: &Config, draft: &mut Draft) {
             "modules.muc",
             Label::Changed,
             "each occupant has a stable ID (XEP-0421), which links the nicknames that it uses in a room",
+        );
+    }
+}
+
+pub(super) fn member_lists(result: &Config, draft: &mut Draft) {
+    let muc = &result.modules.muc;
+    if muc.enabled {
+        draft.note_setting(
+            "modules.muc.non_anonymous",
+            if muc.non_anonymous {
+                Label::LessPrivate
+            } else {
+                Label::Changed
+            },
+            "the members of every non-anonymous room can read the JIDs of its absent members",
         );
     }
 }

@@ -10,6 +10,9 @@ const CONTACT_ROLES: [&str; 7] = [
     "abuse", "admin", "feedback", "sales", "security", "status", "support",
 ];
 
+/// The smallest burst that Meerkat accepts.
+pub const MIN_BURST_BYTES: i64 = 10_000;
+
 /// Splits a URL into its origin and its path, without a final slash.
 pub fn split_url(url: &str) -> (&str, &str) {
     let url = url.trim_end_matches('/');
@@ -357,15 +360,13 @@ impl Draft {
         }
     }
 
-    /// Notes the features that MongooseIM and ejabberd have only with a module.
+    /// Notes the features that the old servers have only with a module. `is_loaded` takes its name
+    /// without "mod_".
     pub fn require_core_modules(&mut self, is_loaded: impl Fn(&str) -> bool) {
-        for (module, feature) in [
-            ("mod_roster", "rosters"),
-            ("mod_disco", "service discovery"),
-        ] {
+        for (module, feature) in [("roster", "rosters"), ("disco", "service discovery")] {
             if !is_loaded(module) {
                 let message =
-                    format!("Meerkat always has {feature}, although {module} was not loaded");
+                    format!("Meerkat always has {feature}, although mod_{module} was not loaded");
                 self.note_setting("modules", Label::MoreOpen, &message);
             }
         }

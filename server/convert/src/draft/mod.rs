@@ -17,8 +17,9 @@ use std::path::Path;
 use toml::{Table, Value};
 
 pub use self::auth::mechanisms;
-pub use self::common::split_url;
+pub use self::common::{MIN_BURST_BYTES, split_url};
 pub use self::hosts::Scope;
+pub use self::rooms::DEFAULT_HISTORY;
 use crate::note::Label;
 use crate::tree::Node;
 use crate::unread::is_listed;
@@ -209,6 +210,13 @@ impl Draft {
         self.hint = Some(Note::about_setting("hint", Label::Error, message));
     }
 
+    /// Records the source keys of the served domains, which are their names or their values.
+    pub fn record_domains<'a>(&mut self, sources: impl IntoIterator<Item = &'a Node>) {
+        for source in sources {
+            self.record_origin(source.scalar().unwrap_or(&source.name), source);
+        }
+    }
+
     /// Records the source key of a domain or a URL path.
     fn record_origin(&mut self, name: &str, source: &Node) {
         if source.is_set() {
@@ -232,6 +240,15 @@ impl Draft {
         let Some(result) = self.validate() else {
             // An error without a line is often a consequence of one that has a line.
             let mut errors = Vec::from_iter(self.errors);
+            // Several domains can refuse one key, some of them with a further explanation.
+            errors.dedup_by(|longer, kept| {
+                let is_same = (&longer.position, &longer.key) == (&kept.position, &kept.key)
+                    && longer.message.starts_with(&kept.message);
+                if is_same {
+                    std::mem::swap(longer, kept);
+                }
+                is_same
+            });
             errors.sort_by_key(|error| error.position.is_none());
             errors.extend(self.hint);
             return Err(ConvertError::Refused(errors));

@@ -5,6 +5,8 @@ use crate::note::Label;
 use crate::tree::Node;
 
 pub(super) const ROOM_CREATORS: &str = "modules.muc.creators";
+/// The number of history messages, on all three servers.
+pub const DEFAULT_HISTORY: i64 = 20;
 
 /// A default of new rooms, its value if it is not set, and our key.
 const SWITCHES: [(&str, bool, &str); 5] = [
@@ -62,6 +64,7 @@ impl Draft {
             module.get("max_users").integer().unwrap_or(200),
         );
         self.set_some("modules.muc.history", module.get("history_size").integer());
+        self.history_limit(module.get("history_size"));
         self.set_some(
             "modules.muc.rooms_per_session",
             module.get("max_user_conferences").integer(),
@@ -76,6 +79,17 @@ impl Draft {
         self.set("modules.muc.inviters", "configured");
         self.room_defaults(defaults);
         self.private_messages(defaults);
+    }
+
+    /// Checks a limit on the history of all rooms. One below the default hides earlier messages.
+    pub fn history_limit(&mut self, limit: &Node) {
+        if limit.integer().is_some_and(|limit| limit < DEFAULT_HISTORY) {
+            self.note(
+                limit,
+                Label::LessPrivate,
+                "`modules.muc.history` is a default, which a room's owner can raise",
+            );
+        }
     }
 
     fn room_defaults(&mut self, defaults: &Node) {

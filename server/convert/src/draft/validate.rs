@@ -122,16 +122,17 @@ impl Draft {
         }
     }
 
-    /// Finds a key such as `limits.stanza_bytes` or `listen.c2s[1].backlog`.
+    /// Finds a key such as `limits.stanza_bytes`, `general.hosts[0]` or `listen.c2s[1].backlog`.
     fn value_mut(&mut self, key: &str) -> Option<&mut Value> {
         let Some((list, rest)) = key.split_once('[') else {
             return self.settings.get_mut(key);
         };
-        let (index, field) = rest.split_once("].")?;
-        self.settings
-            .get_mut(list)?
-            .get_mut(index.parse::<usize>().ok()?)?
-            .get_mut(field)
+        let (index, field) = rest.split_once(']')?;
+        let entry = (self.settings.get_mut(list)?).get_mut(index.parse::<usize>().ok()?)?;
+        match field.strip_prefix('.') {
+            Some(field) => entry.get_mut(field),
+            None => Some(entry),
+        }
     }
 }
 

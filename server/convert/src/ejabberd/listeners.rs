@@ -2,7 +2,7 @@
 
 use super::{Host, pairs};
 use crate::access::is_loopback;
-use crate::draft::{Draft, Entry};
+use crate::draft::{Draft, Entry, MIN_BURST_BYTES};
 use crate::note::Label;
 use crate::tree::Node;
 
@@ -31,6 +31,7 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
         }
     }
     check_exposure(&web, draft);
+    check_bosh_module(host, draft);
     check_protocols(host, draft);
     // Their access rules depend on whether there is an s2s listener.
     for listener in components {
@@ -50,6 +51,19 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
             .seconds()
             .filter(|seconds| *seconds > 0),
     );
+}
+
+/// The handler alone serves no sessions: a domain also needs the module.
+fn check_bosh_module(host: &Host<'_>, draft: &mut Draft) {
+    let has_module = |host: Host<'_>| {
+        host.module("mod_bosh")
+            .or(host.module("mod_http_bind"))
+            .is_set()
+    };
+    if draft.is_enabled("bosh") && !host.all_domains().all(has_module) {
+        let message = "BOSH serves all domains, although not all of them loaded mod_bosh";
+        draft.note_setting("modules.bosh.enabled", Label::MoreOpen, message);
+    }
 }
 
 /// Meerkat has one minimum version of TLS, which the client listeners decide.
@@ -101,6 +115,21 @@ pub(super) fn shaper(
     )
 }
 
+/// Like `shaper`, with ejabberd's default for the burst, which is one second's data.
+fn rate_and_burst(
+    host: &Host<'_>,
+    listener: &Node,
+    draft: &mut Draft,
+) -> (Option<i64>, Option<i64>) {
+    let (rate, burst) = shaper(host, listener, draft);
+    if burst.is_none() && rate.is_some_and(|rate| rate < MIN_BURST_BYTES) {
+        let message = format!("the burst is {MIN_BURST_BYTES} bytes, which is the minimum");
+        let key = listener.get("shaper_rule").or(listener.get("shaper"));
+        draft.note(key, Label::Changed, &message);
+    }
+    (rate, burst.or(rate.map(|rate| rate.max(MIN_BURST_BYTES))))
+}
+
 /// With `tls_verify`, ejabberd offers SASL EXTERNAL besides the other mechanisms.
 fn client_certificates(
     host: &Host<'_>,
@@ -148,7 +177,7 @@ fn convert_c2s(host: &Host<'_>, listener: &Node, draft: &mut Draft) {
         "limits.stanza_bytes",
         listener.get("max_stanza_size").integer(),
     );
-    let (rate, burst) = shaper(host, listener, draft);
+    let (rate, burst) = rate_and_burst(host, listener, draft);
     let entry = address(listener)
         .with("tls", mode)
         .with_some("bytes_per_second", rate)
@@ -164,7 +193,7 @@ fn convert_s2s(host: &Host<'_>, listener: &Node, draft: &mut Draft) {
     } else {
         "starttls"
     };
-    let (rate, burst) = shaper(host, listener, draft);
+    let (rate, burst) = rate_and_burst(host, listener, draft);
     draft.push("listen.s2s", address(listener).with("tls", mode));
     draft.raise(
         "s2s.stanza_bytes",
@@ -178,10 +207,12 @@ fn convert_components(host: &Host<'_>, listener: &Node, draft: &mut Draft) {
     if listener.get("tls").flag() {
         return draft.encrypted_components(listener);
     }
-    let (rate, _) = shaper(host, listener, draft);
+    let (rate, burst) = rate_and_burst(host, listener, draft);
     draft.push(
         "listen.component",
-        address(listener).with_some("bytes_per_second", rate),
+        address(listener)
+            .with_some("bytes_per_second", rate)
+            .with_some("burst_bytes", burst),
     );
     host.access_rule(listener.get("access"), "all")
         .require_everyone("reach the components", draft);
@@ -280,7 +311,7 @@ fn convert_http(host: &Host<'_>, listener: &Node, draft: &mut Draft) -> Option<b
         .first()
         .filter(|_| has_sessions)
     {
-        let (rate, burst) = shaper(host, clients, draft);
+        let (rate, burst) = rate_and_burst(host, clients, draft);
         entry = entry
             .with_some("bytes_per_second", rate)
             .with_some("burst_bytes", burst);

@@ -40,6 +40,7 @@ pub fn convert(text: &str, file: &Path, environment: &Environment) -> Result<Dra
         return Err(ConvertError::Refused(problems));
     }
     let mut draft = Draft::new(&domains, file)?;
+    draft.record_domains(root.get("hosts").items());
     draft.add_errors(problems);
     draft.log_level(root.get("loglevel"), "info");
     let global = Host {
@@ -240,12 +241,27 @@ impl<'a> Host<'a> {
             }
         }
         draft.federation(default, &exceptions);
+        if !dialback.is_set() && !self.encrypts_federation() && draft.is_federated() {
+            draft.note_setting(
+                "s2s.policy",
+                Label::MoreOpen,
+                "Meerkat federates, while ejabberd could authenticate no server without \
+                 `s2s_use_starttls` or mod_s2s_dialback; \"refuse\" disables federation",
+            );
+        }
         self.convert_ca(draft);
         draft.set_some("s2s.idle_seconds", self.option("s2s_timeout").seconds());
         draft.set_some(
             "s2s.retry_seconds",
             self.option("s2s_max_retry_delay").seconds(),
         );
+    }
+
+    /// Whether other servers could present certificates. STARTTLS is off by default.
+    fn encrypts_federation(&self) -> bool {
+        let listeners = self.listeners("ejabberd_s2s_in");
+        !matches!(self.option("s2s_use_starttls").text(), None | Some("false"))
+            || listeners.iter().any(|listener| listener.get("tls").flag())
     }
 
     fn convert_ca(&self, draft: &mut Draft) {

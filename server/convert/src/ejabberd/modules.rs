@@ -45,7 +45,7 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
     for name in BUILT_IN {
         host.module(name).visit();
     }
-    draft.require_core_modules(|name| host.module(name).is_set());
+    draft.require_core_modules(|name| host.module(&format!("mod_{name}")).is_set());
     for (name, module) in SWITCHES {
         draft.enable(module, host.module(name).visit());
     }

@@ -149,6 +149,11 @@ pub const UNREAD: UnreadKeys = UnreadKeys {
             Label::ActionNeeded,
             "grant `privileges` and `delegate` in each [[component]]",
         ),
+        (
+            "commands commands_admin_access ejabberdctl_access_commands",
+            Label::NotUsed,
+            "ejabberd has replaced this option with `api_permissions`",
+        ),
         ("mod_mqtt*", Label::Lost, "mod_mqtt is not supported"),
         (
             "mod_register_web",

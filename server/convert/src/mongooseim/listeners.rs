@@ -26,16 +26,18 @@ pub(super) fn convert(host: &Host<'_>, all: &[Host<'_>], draft: &mut Draft) {
             "s2s.stanza_bytes",
             listener.get("max_stanza_size").integer(),
         );
-        draft.raise("s2s.bytes_per_second", rate(host, listener));
+        let rate = convert_shaper(host, listener, draft);
+        draft.raise("s2s.bytes_per_second", rate);
     }
     for listener in listeners("component").iter().chain(listeners("service")) {
         if listener.get("tls").is_set() {
             draft.encrypted_components(listener);
             continue;
         }
+        let rate = convert_shaper(host, listener, draft);
         draft.push(
             "listen.component",
-            address(listener).with_some("bytes_per_second", rate(host, listener)),
+            address(listener).with_some("bytes_per_second", rate),
         );
         host.rule(listener.get("access"), "all")
             .require_everyone("reach the components", draft);
@@ -62,12 +64,21 @@ pub(super) fn address(listener: &Node) -> Entry {
         .with_some("port", listener.get("port").integer())
 }
 
+/// Returns the rate of a listener's shaper. Its burst is only reported, because a server that runs
+/// on a `mongooseim.toml` must not throttle its clients earlier after an upgrade.
+fn convert_shaper(host: &Host<'_>, listener: &Node, draft: &mut Draft) -> Option<i64> {
+    let key = listener.get("shaper").or(listener.get("shaper_rule"));
+    let rate = rate(host, key.text()?)?;
+    draft.note(
+        key,
+        Label::MoreOpen,
+        "the rate applies only after a burst of several MiB, not of one second; set `burst_bytes` beside `bytes_per_second`",
+    );
+    Some(rate)
+}
+
 /// Older versions name an access rule that selects the shaper.
-fn rate(host: &Host<'_>, listener: &Node) -> Option<i64> {
-    let name = listener
-        .get("shaper")
-        .or(listener.get("shaper_rule"))
-        .text()?;
+fn rate(host: &Host<'_>, name: &str) -> Option<i64> {
     let clauses = host.implicit_rule(name).clauses;
     let selected = clauses
         .iter()
@@ -97,7 +108,7 @@ fn convert_c2s(host: &Host<'_>, all: &[Host<'_>], listener: &Node, draft: &mut D
     );
     let entry = address(listener)
         .with("tls", mode)
-        .with_some("bytes_per_second", rate(host, listener))
+        .with_some("bytes_per_second", convert_shaper(host, listener, draft))
         .with_some("client_certificates", certificates)
         .with_some("backlog", listener.get("backlog").integer())
         .with_some("max_connections", max_connections(listener));

@@ -35,6 +35,7 @@ pub fn convert(text: &str, file: &Path, environment: &Environment) -> Result<Dra
         &domains
     };
     let mut draft = Draft::new(fallback, file)?;
+    draft.record_domains(root.get("general.hosts").items());
     draft.log_level(root.get("general.loglevel"), "warning");
 
     let directory = directory_of(file);

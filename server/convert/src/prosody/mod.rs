@@ -70,6 +70,7 @@ fn convert_sections(sections: &[Node], file: &Path) -> Result<Draft, ConvertErro
     hosts.sort_by_key(|host| host.name() == "localhost");
     let domains: Vec<&str> = hosts.iter().map(Host::name).collect();
     let mut draft = Draft::new(&domains, file)?;
+    draft.record_domains(hosts.iter().map(|host| host.own));
     disabled.iter().for_each(|host| draft.ignore(host.own));
 
     convert_general(&global, &hosts, &mut draft);

@@ -50,6 +50,8 @@ const CREDENTIAL_SECONDS: i64 = 86_400;
 
 pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
     host.has_any(&BUILT_IN);
+    // `note_lost_limits` reports those that are disabled explicitly.
+    draft.require_core_modules(|name| host.has(name) || host.disables(name));
     for (names, module) in SWITCHES {
         draft.enable(module, host.has_any(names));
     }

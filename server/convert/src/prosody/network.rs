@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use super::Host;
-use crate::draft::{Draft, Entry};
+use crate::draft::{Draft, Entry, MIN_BURST_BYTES};
 use crate::files::expand;
 use crate::note::Label;
 
@@ -31,8 +31,6 @@ const SERVICES: [(&str, Option<i64>, &str, Option<&str>); 8] = [
 /// The entries of `limits`, with our section and the default of `mod_limits` in bytes per second.
 const RATES: [(&str, &str, i64); 2] = [("c2s", "limits", 10 << 10), ("s2sin", "s2s", 30 << 10)];
 const BURST_SECONDS: i64 = 2;
-/// The smallest burst that Meerkat accepts.
-const MIN_BURST_BYTES: i64 = 10_000;
 
 /// `all` has the hosts and the components.
 pub(super) fn convert(global: &Host<'_>, all: &[Host<'_>], directory: &Path, draft: &mut Draft) {
@@ -221,6 +219,7 @@ fn convert_certificates(
         "c2s_direct_tls_ssl",
         "legacy_ssl_ssl",
         "s2s_ssl",
+        "s2s_direct_tls_ssl",
         "https_ssl",
     ]
     .map(|name| host.option(name))

@@ -1,7 +1,7 @@
 //! A `Component` of type `muc`.
 
 use super::Host;
-use crate::draft::Draft;
+use crate::draft::{DEFAULT_HISTORY, Draft};
 use crate::note::Label;
 
 /// The suffix of `muc_room_default_`, and our key. All are false by default.
@@ -14,7 +14,6 @@ const SWITCHES: [(&str, &str); 7] = [
     ("allow_member_invites", "members_invite"),
     ("change_subject", "participants_change_subject"),
 ];
-const DEFAULT_HISTORY: i64 = 20;
 
 pub(super) fn convert(host: &Host<'_>, muc: &Host<'_>, draft: &mut Draft) {
     muc.has_any(&["vcard", "vcard_muc", "muc_moderation"]);
@@ -119,13 +118,7 @@ fn convert_defaults(muc: &Host<'_>, draft: &mut Draft) {
         "modules.muc.history",
         history.min(limit.integer().unwrap_or(history)),
     );
-    if limit.integer().is_some_and(|limit| limit < DEFAULT_HISTORY) {
-        draft.note(
-            limit,
-            Label::LessPrivate,
-            "`modules.muc.history` is a default, which a room's owner can raise",
-        );
-    }
+    draft.history_limit(limit);
 }
 
 fn convert_archive(host: &Host<'_>, muc: &Host<'_>, draft: &mut Draft) {

@@ -192,7 +192,7 @@ fn manual_has_the_list() {
     for default in DEFAULTS {
         let cells = default.decisions.map(|decision| match decision {
             Decision::Converted => "converted",
-            Decision::Off | Decision::Written(_) => "off",
+            Decision::Off => "off",
             Decision::Noted(_) => "note",
             Decision::Same => "same",
         });
@@ -280,9 +280,11 @@ fn admins_who_gain_commands_need_attention() {
 }
 
 #[test]
-fn delivered_messages_stay_off_the_disk_or_are_reported() {
+fn saving_of_delivered_messages_is_kept_and_reported() {
     for base in [ejabberd::BASE, prosody::BASE] {
-        assert_each_sets(base, &[("", "messages.save = 'unless-delivered'")]);
+        let result = convert(base).unwrap();
+        assert!(!result.toml.contains("\nsave ="), "{}", result.toml);
+        result.assert_notes("\"unless-delivered\" avoids that, but a crash can then lose it");
     }
     assert_each_warns(mongooseim::BASE, &[("", "messages.save: less private")]);
     let archiving = convert(&format!("{}[modules.mod_mam.pm]", mongooseim::BASE)).unwrap();

@@ -5,6 +5,7 @@ mod dialects;
 mod domains;
 mod ejabberd;
 mod features;
+mod implied;
 mod lua;
 mod malformed;
 mod mongooseim;
