@@ -36,6 +36,8 @@ pub enum RefusalReason {
     OutOfReach,
     /// The idempotency key belongs to another request.
     KeyReused,
+    /// The domain is omitted, and the caller does not have exactly one.
+    DomainRequired,
     /// A reason that only a newer server knows.
     #[serde(other)]
     Unknown,

@@ -9,7 +9,7 @@ use serde_json::Value;
 use super::commands::shared::args::{self, ONLY_DOMAIN};
 use super::invocation::Invocation;
 use super::rule::Target;
-use super::{Admin, AdminCommand, Caller, Code, Interface, Refusal, catalog};
+use super::{Admin, AdminCommand, Caller, Code, Interface, Refusal, RefusalReason, catalog};
 
 /// The key of the argument that can be omitted.
 const DOMAIN: &str = "domain";
@@ -71,8 +71,10 @@ impl Admin {
         } else {
             Err(String::new())
         };
-        let missing = |choices| format!("missing argument: {DOMAIN}{choices}");
-        let domain = domain.map_err(|choices| Refusal::new(Code::BadRequest, missing(choices)))?;
+        let domain = domain.map_err(|choices| {
+            let why = format!("missing argument: {DOMAIN}{choices}");
+            Refusal::new(Code::BadRequest, why).because(RefusalReason::DomainRequired)
+        })?;
         call.arguments[DOMAIN] = domain.into();
         Ok(true)
     }

@@ -4,8 +4,8 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-use meerkat_admin::Refusal;
 use meerkat_admin::socket::protocol::MAX_LINE_BYTES;
+use meerkat_admin::{Refusal, RefusalReason};
 use meerkat_installation::setup::SetupError;
 use meerkat_services::accounts::TableError;
 
@@ -16,7 +16,7 @@ pub const REFUSED: u8 = 1;
 const WRONG_USAGE: u8 = 2;
 const NO_SERVER: u8 = 3;
 
-/// The reason why `meerkatctl` fails. Each variant has one exit code.
+/// The reason why `meerkatctl` fails.
 #[derive(Debug, thiserror::Error)]
 pub enum Failure {
     /// The server rejected the command.
@@ -134,6 +134,10 @@ impl Failure {
 
     fn exit_code(&self) -> u8 {
         match self {
+            // The option is missing, although only the server can know that it is required.
+            Failure::Refused(refusal) if refusal.reason == Some(RefusalReason::DomainRequired) => {
+                WRONG_USAGE
+            }
             Failure::Refused(_) | Failure::Interrupted(_) | Failure::Output(_) => REFUSED,
             Failure::Usage(_) => WRONG_USAGE,
             Failure::NoServer { .. } | Failure::NoResponse(_) => NO_SERVER,

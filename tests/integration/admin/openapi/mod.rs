@@ -226,7 +226,7 @@ fn error_schema() -> Value {
         "examples": [{ "code": "badRequest", "message": "missing argument: user" }],
         "properties": {
             "code": { "type": "string", "description": "The cause, for programs." },
-            "reason": { "type": "string", "description": "A more exact cause, if there is one: `blockedByRecipient`, `blockedBySender`, `otherDomain`, `outOfReach` or `keyReused`." },
+            "reason": { "type": "string", "description": "A more exact cause, if there is one: `blockedByRecipient`, `blockedBySender`, `otherDomain`, `outOfReach`, `keyReused` or `domainRequired`." },
             "message": { "type": "string", "description": "The cause, for people. Its wording may change." },
         },
     })

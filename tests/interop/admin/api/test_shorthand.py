@@ -73,6 +73,7 @@ def test_error_names_the_callers_domains(server):
     choices = f"choose one of {SUBDOMAIN}, "
     assert refusal(server, "account/countUsers", {})[1].startswith(f"missing argument: domain; {choices}")
     assert choices in server.run_ctl("account", "checkUser", "--user", "juliet").stderr
+    assert server.run_ctl("account", "countUsers").returncode == 2
     both = server.create_token("manage", DOMAIN, OTHER_DOMAIN)
     expected = f"juliet is not an account JID: it has no domain; choose one of {DOMAIN}, {OTHER_DOMAIN}"
     assert refusal(server, "account/checkUser", {"user": "juliet"}, both) == ("badAddress", expected)
