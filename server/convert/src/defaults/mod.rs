@@ -215,10 +215,26 @@ pub const DEFAULTS: &[MeerkatDefault] = &[
         decisions: [Noted(notes::member_lists), Same, Noted(notes::member_lists)],
     },
     MeerkatDefault {
+        description: "Lets users without an affiliation reserve a nickname in a room",
+        keys: "",
+        // The other two register nicknames with the service, and ejabberd has a rule for that.
+        decisions: [Same, Converted, Noted(notes::room_registration)],
+    },
+    MeerkatDefault {
         description: "Has PEP, and lets all accounts create PubSub nodes",
         keys: "modules.pep.enabled=true modules.pubsub.enabled=true \
             modules.pubsub.creators=everybody",
         decisions: [Converted; 3],
+    },
+    MeerkatDefault {
+        description: "Lets anyone read a new vCard4 or OMEMO node",
+        keys: "",
+        decisions: [Noted(notes::open_nodes); 3],
+    },
+    MeerkatDefault {
+        description: "Keeps 10,000 items in a PubSub node",
+        keys: "",
+        decisions: [Noted(notes::kept_items); 3],
     },
     MeerkatDefault {
         description: "Names the publisher of each PubSub item",
@@ -237,6 +253,11 @@ pub const DEFAULTS: &[MeerkatDefault] = &[
         decisions: [Converted; 3],
     },
     MeerkatDefault {
+        description: "Keeps a disconnected session with push for three days",
+        keys: "",
+        decisions: [Noted(notes::hibernation), Converted, Converted],
+    },
+    MeerkatDefault {
         description: "Sends them also to Web Push endpoints",
         keys: "",
         decisions: [Noted(notes::web_push); 3],
@@ -245,6 +266,11 @@ pub const DEFAULTS: &[MeerkatDefault] = &[
         description: "Issues TURN credentials for a week",
         keys: "modules.external_services.hours",
         decisions: [Noted(notes::turn_credentials), Converted, Converted],
+    },
+    MeerkatDefault {
+        description: "Stores the spam reports in block requests",
+        keys: "",
+        decisions: [Noted(notes::spam_reports); 3],
     },
     MeerkatDefault {
         description: "Has vCards, last activity, version, time and other small extensions",

@@ -211,3 +211,56 @@ pub(super) fn turn_credentials(result: &Config, draft: &mut Draft) {
         );
     }
 }
+
+pub(super) fn room_registration(result: &Config, draft: &mut Draft) {
+    if result.modules.muc.enabled {
+        draft.note_setting(
+            "modules.muc",
+            Label::Changed,
+            "users without an affiliation can also reserve a nickname in an open room",
+        );
+    }
+}
+
+/// On the old servers, every new PEP node is for presence subscribers.
+pub(super) fn open_nodes(result: &Config, draft: &mut Draft) {
+    if result.modules.pep.enabled {
+        draft.note_setting(
+            "modules.pep",
+            Label::Changed,
+            "anyone can read a new node for a vCard4, OMEMO keys or microblog comments, \
+             unless the app sets an access model",
+        );
+    }
+}
+
+/// By default, MongooseIM keeps 10 items, ejabberd 1,000 and Prosody at most 256.
+pub(super) fn kept_items(result: &Config, draft: &mut Draft) {
+    if result.modules.pubsub.enabled || result.modules.pep.enabled {
+        draft.note_setting(
+            "modules.pubsub.items_per_node",
+            Label::Changed,
+            "a node can keep 10,000 items, which is more than the old server's default",
+        );
+    }
+}
+
+pub(super) fn hibernation(result: &Config, draft: &mut Draft) {
+    if result.modules.push.enabled && result.c2s.resume_seconds > 0 {
+        draft.note_setting(
+            "modules.push.hibernation_seconds",
+            Label::Changed,
+            "a disconnected session with push stays online, and can be resumed, for three days",
+        );
+    }
+}
+
+pub(super) fn spam_reports(result: &Config, draft: &mut Draft) {
+    if result.modules.blocking.enabled {
+        draft.note_setting(
+            "modules.blocking",
+            Label::Changed,
+            "a spam report in a block request is stored, and sent to `general.admins`",
+        );
+    }
+}

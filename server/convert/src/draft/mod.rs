@@ -19,7 +19,7 @@ use toml::{Table, Value};
 pub use self::auth::mechanisms;
 pub use self::common::{MIN_BURST_BYTES, split_url};
 pub use self::hosts::Scope;
-pub use self::rooms::DEFAULT_HISTORY;
+pub use self::rooms::{DEFAULT_HISTORY, DEFAULT_OCCUPANTS, has_smaller_rooms};
 use crate::note::Label;
 use crate::tree::Node;
 use crate::unread::is_listed;

@@ -7,6 +7,8 @@ use crate::tree::Node;
 pub(super) const ROOM_CREATORS: &str = "modules.muc.creators";
 /// The number of history messages, on all three servers.
 pub const DEFAULT_HISTORY: i64 = 20;
+/// The occupant limit of both the service and a new room.
+pub const DEFAULT_OCCUPANTS: i64 = 200;
 
 /// A default of new rooms, its value if it is not set, and our key.
 const SWITCHES: [(&str, bool, &str); 5] = [
@@ -30,6 +32,12 @@ const PERMISSIONS: [(&str, &str); 5] = [
         "several sessions of an account can share a nickname",
     ),
 ];
+
+/// Whether new rooms keep their default limit, although that of the service is higher.
+pub fn has_smaller_rooms(module: &Node, defaults: &Node) -> bool {
+    let limit = module.get("max_users").integer();
+    !defaults.get("max_users").is_set() && limit.is_some_and(|limit| limit > DEFAULT_OCCUPANTS)
+}
 
 impl Draft {
     /// Lets these local accounts and domains create rooms, besides the administrators.
@@ -61,7 +69,10 @@ impl Draft {
     pub fn room_options(&mut self, module: &Node, defaults: &Node) {
         self.set(
             "modules.muc.occupants",
-            module.get("max_users").integer().unwrap_or(200),
+            module
+                .get("max_users")
+                .integer()
+                .unwrap_or(DEFAULT_OCCUPANTS),
         );
         self.set_some("modules.muc.history", module.get("history_size").integer());
         self.history_limit(module.get("history_size"));

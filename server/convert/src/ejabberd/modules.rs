@@ -178,8 +178,13 @@ fn convert_push(host: &Host<'_>, draft: &mut Draft) {
             module.get("include_sender").flag(),
             module.get("include_body").text() == Some("true"),
         );
-        let timeout = host.module("mod_push_keepalive").get("resume_timeout");
-        draft.set_some("modules.push.hibernation_seconds", timeout.seconds());
+        // Only this module extends the time in which a session can be resumed.
+        let keepalive = host.module("mod_push_keepalive");
+        let timeout = keepalive.get("resume_timeout").seconds();
+        draft.set_some(
+            "modules.push.hibernation_seconds",
+            timeout.or((!keepalive.is_set()).then_some(0)),
+        );
     }
 }
 

@@ -2,7 +2,7 @@
 
 use super::{Host, pairs};
 use crate::access::Audience;
-use crate::draft::{Draft, split_url};
+use crate::draft::{DEFAULT_OCCUPANTS, Draft, has_smaller_rooms, split_url};
 use crate::note::Label;
 use crate::tree::Node;
 
@@ -103,6 +103,9 @@ fn convert_muc(host: &Host<'_>, module: &Node, draft: &mut Draft) {
     let defaults = module.get("default_room_options");
     draft.set("modules.muc.rooms_per_session", 100);
     draft.room_options(module, defaults);
+    if has_smaller_rooms(module, defaults) {
+        draft.set("modules.muc.default_occupants", DEFAULT_OCCUPANTS);
+    }
     draft.room_name_pattern(module.get("regexp_room_id"));
     draft.room_name_length(module.get("max_room_id"));
     draft.set(

@@ -2,7 +2,7 @@
 
 use super::Host;
 use crate::access::Audience;
-use crate::draft::{Draft, Entry};
+use crate::draft::{Draft, Entry, has_smaller_rooms};
 use crate::note::Label;
 use crate::tree::{ABSENT, Node};
 
@@ -160,6 +160,13 @@ fn convert_archive(host: &Host<'_>, draft: &mut Draft) {
             "never"
         },
     );
+    if has_chats && !option("user_prefs_store").is_set() {
+        draft.note_setting(
+            "modules.mam.enforce",
+            Label::Changed,
+            "users can turn off their archives, which needed `user_prefs_store`",
+        );
+    }
     draft.set("modules.mam.retention_days", "none");
     draft.set(
         "modules.mam.full_text",
@@ -301,6 +308,13 @@ fn convert_muc(host: &Host<'_>, draft: &mut Draft) {
         );
     }
     draft.room_options(module, module.get("default_room"));
+    if has_smaller_rooms(module, module.get("default_room")) {
+        draft.note_setting(
+            "modules.muc.default_occupants",
+            Label::MoreOpen,
+            "MongooseIM's default was 200",
+        );
+    }
     // The pattern would also apply to the rooms of MUC Light.
     if !host.module("mod_muc_light").is_set() {
         draft.room_name_length(module.get("max_room_id"));

@@ -78,14 +78,45 @@ pub(super) fn refuse_closed_hosts(hosts: &[Host<'_>], draft: &mut Draft) {
 }
 
 pub(super) fn note_hosts_without_logins(hosts: &[Host<'_>], draft: &mut Draft) {
-    let (open, closed): (Vec<&Host<'_>>, Vec<_>) =
-        hosts.iter().partition(|host| host.has("saslauth"));
-    for host in closed.iter().filter(|_| !open.is_empty()) {
+    for host in hosts
+        .iter()
+        .filter(|host| !host.has("saslauth") && !host.disables("c2s"))
+    {
         let message = format!(
             "the accounts of {} can log in, although it did not load `saslauth`",
             host.name()
         );
         draft.note_setting("general.hosts", Label::MoreOpen, &message);
+    }
+}
+
+/// Prosody requires encryption by default, so without STARTTLS these ports served nobody.
+pub(super) fn note_hosts_without_tls(hosts: &[Host<'_>], draft: &mut Draft) {
+    for host in hosts.iter().filter(|host| !host.has("tls")) {
+        let is_required = |option: &Node| option.scalar() != Some("false");
+        let clients = host
+            .option("c2s_require_encryption")
+            .or(host.option("require_encryption"));
+        let had_servers =
+            host.has("dialback") && !is_required(host.option("s2s_require_encryption"));
+        let has_servers = draft.is_federated()
+            && host.decides_federation(hosts)
+            && host.federation_ban().is_none();
+        for (key, is_new) in [
+            (
+                "listen.c2s",
+                is_required(clients) && !draft.list("listen.c2s").is_empty(),
+            ),
+            ("listen.s2s", has_servers && !had_servers),
+        ] {
+            if is_new {
+                let message = format!(
+                    "{} accepts connections with STARTTLS, which it refused without the module `tls`",
+                    host.name()
+                );
+                draft.note_setting(key, Label::MoreOpen, &message);
+            }
+        }
     }
 }
 

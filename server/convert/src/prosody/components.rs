@@ -3,7 +3,7 @@
 use super::Host;
 use crate::draft::Draft;
 use crate::note::Label;
-use crate::tree::ABSENT;
+use crate::tree::{ABSENT, Node};
 
 /// Takes the `VirtualHost` and its component.
 type Converter = fn(&Host<'_>, &Host<'_>, &mut Draft);
@@ -62,6 +62,7 @@ pub(super) fn convert_services(
             );
             draft.unevaluated(service.own.get("name"), &format!("modules.{ours}.name"));
             service.own.get("name").consume();
+            note_listing(host, service, ours, draft);
             convert(host, service, draft);
         } else if host.has_any(modules) {
             convert_on_host(host, modules[0], ours, draft);
@@ -73,6 +74,29 @@ pub(super) fn convert_services(
                 Label::ActionNeeded, "this service is left out, because a domain has one of each kind; give it a VirtualHost of its own",
             );
         }
+    }
+}
+
+/// Prosody lists only the components directly below a host, unless an option adds others.
+fn note_listing(host: &Host<'_>, service: &Host<'_>, ours: &str, draft: &mut Draft) {
+    fn mentions(node: &Node, name: &str) -> bool {
+        node.scalar() == Some(name) || node.children().iter().any(|item| mentions(item, name))
+    }
+    let above = service.name().split_once('.').map(|(_, domain)| domain);
+    let mut options = [host.root, host.own].into_iter().flat_map(Node::children);
+    let was_listed = above == Some(host.name())
+        || options.any(|option| option.name == "disco_items" && mentions(option, service.name()));
+    if !was_listed {
+        let message = format!(
+            "service discovery on {} now lists {}",
+            host.name(),
+            service.name()
+        );
+        draft.note_setting(
+            &format!("modules.{ours}.domain"),
+            Label::LessPrivate,
+            &message,
+        );
     }
 }
 

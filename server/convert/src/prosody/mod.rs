@@ -99,6 +99,7 @@ fn convert_sections(sections: &[Node], file: &Path) -> Result<Draft, ConvertErro
     });
     draft.merge_hosts(drafts.collect());
     access::refuse_limited_federation(&all, &mut draft);
+    access::note_hosts_without_tls(&hosts, &mut draft);
     all.iter()
         .for_each(|host| access::note_lost_limits(host, &mut draft));
     for section in sections {

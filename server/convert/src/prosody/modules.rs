@@ -177,10 +177,10 @@ fn convert_archive(host: &Host<'_>, draft: &mut Draft) {
         },
     );
     draft.archive_on_request(host.option("mam_smart_enable"));
-    draft.optional_limit(
-        "modules.mam.retention_days",
-        host.retention_days("archive_expires_after"),
-    );
+    let days = host.retention_days("archive_expires_after");
+    draft.optional_limit("modules.mam.retention_days", days);
+    let store = host.option("archive_store").scalar().unwrap_or("archive");
+    host.note_archive_quota(store, days, "modules.mam.retention_days", draft);
     draft.set_some(
         "modules.mam.max_page",
         host.option("max_archive_query_results").integer(),

@@ -138,6 +138,7 @@ fn convert_archive(host: &Host<'_>, muc: &Host<'_>, draft: &mut Draft) {
     draft.set("modules.muc.archive", by_default || all_rooms.flag());
     let days = muc.retention_days("muc_log_expires_after");
     draft.optional_limit("modules.muc.retention_days", days);
+    muc.note_archive_quota("muc_log", days, "modules.muc.retention_days", draft);
     if !host.has_archive(draft) {
         draft.enable("mam", true);
         draft.set("modules.mam.default", "never");

@@ -30,6 +30,20 @@ impl<'a> Host<'a> {
             && self.is_on_disk("muc_log", "modules.muc.archive", draft)
     }
 
+    /// The default driver deletes the oldest messages of a full archive, which matters if the
+    /// retention period is longer than the default.
+    pub(super) fn note_archive_quota(&self, store: &str, days: i64, key: &str, draft: &mut Draft) {
+        if days > 7 && matches!(self.driver(store).scalar(), None | Some("internal")) {
+            let label = if days == i64::MAX {
+                Label::LessPrivate
+            } else {
+                Label::Changed
+            };
+            let message = "only this period limits an archive; Prosody also deleted all but its last 10,000 messages";
+            draft.note_setting(key, label, message);
+        }
+    }
+
     fn is_on_disk(&self, store: &str, key: &str, draft: &mut Draft) -> bool {
         let driver = self.driver(store);
         if is_volatile(driver) {

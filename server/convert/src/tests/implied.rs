@@ -168,3 +168,112 @@ modules: {mod_proxy65: {access: some}}";
     assert_eq!(error.matches("mod_proxy65.access").count(), 1, "{error}");
     assert!(error.contains("It allows no user"), "{error}");
 }
+
+#[test]
+fn prosody_without_tls_or_sasl_needs_attention() {
+    const SOURCE: &str = "VirtualHost 'a.example'\n";
+    assert_each_warns(
+        SOURCE,
+        &[
+            ("modules_enabled = {'tls'}", "did not load `saslauth`"),
+            ("", "listen.c2s: more open: a.example accepts"),
+            ("", "listen.s2s: more open: a.example accepts"),
+            ("s2s_require_encryption = false", "listen.s2s: more open"),
+        ],
+    );
+    for more in [
+        "modules_enabled = {'saslauth', 'tls'}",
+        "modules_enabled = {'saslauth', 'dialback'} c2s_require_encryption = false s2s_require_encryption = false",
+        "modules_enabled = {'saslauth'} modules_disabled = {'s2s'} c2s_require_encryption = false",
+    ] {
+        let result = convert(&format!("{SOURCE}{more}")).unwrap();
+        assert_lacks_note(&result, "the module `tls`");
+        assert_lacks_note(&result, "`saslauth`");
+    }
+}
+
+#[test]
+fn quota_of_prosodys_default_storage_is_noted() {
+    const NOTE: &str = "all but its last 10,000 messages";
+    const NEVER: &str = "archive_expires_after = 'never'";
+    let rooms = "Component 'c.a.example' 'muc' modules_enabled = {'muc_mam'} muc_log_expires_after = 'never'";
+    assert_each_warns(prosody::BASE, &[(NEVER, NOTE), (rooms, NOTE)]);
+    for more in ["", &format!("{NEVER} storage = 'sql'")] {
+        assert_lacks_note(&convert(&format!("{}{more}", prosody::BASE)).unwrap(), NOTE);
+    }
+}
+
+#[test]
+fn service_that_prosody_did_not_list_needs_attention() {
+    const NOTE: &str = "service discovery on a.example now lists";
+    const HIDDEN: &str = "Component 'c.b.example' 'muc'";
+    assert_each_warns(prosody::BASE, &[(HIDDEN, NOTE)]);
+    for more in [
+        "Component 'c.a.example' 'muc'",
+        &format!("disco_items = {{{{'c.b.example', 'Rooms'}}}} {HIDDEN}"),
+    ] {
+        assert_lacks_note(&convert(&format!("{}{more}", prosody::BASE)).unwrap(), NOTE);
+    }
+}
+
+#[test]
+fn new_rooms_keep_their_own_occupant_limit() {
+    assert_each_sets(
+        ejabberd::BASE,
+        &[
+            (
+                "modules: {mod_muc: {max_users: 900}}",
+                "modules.muc = {occupants = 900, default_occupants = 200}",
+            ),
+            (
+                "modules: {mod_muc: {max_users: 900, default_room_options: {max_users: 500}}}",
+                "modules.muc.default_occupants = 500",
+            ),
+        ],
+    );
+    let larger = "[modules.mod_muc]\nmax_users = 900";
+    assert_each_warns(mongooseim::BASE, &[(larger, "default was 200")]);
+}
+
+#[test]
+fn push_extends_sessions_only_with_ejabberds_module() {
+    let without = "modules: {mod_push: {}}";
+    assert_each_sets(
+        ejabberd::BASE,
+        &[(without, "modules.push.hibernation_seconds = 0")],
+    );
+    let with = format!(
+        "{}modules: {{mod_push: {{}}, mod_push_keepalive: {{}}}}",
+        ejabberd::BASE
+    );
+    assert!(!convert(&with).unwrap().toml.contains("hibernation_seconds"));
+}
+
+#[test]
+fn archive_preferences_that_mongooseim_could_not_store_are_noted() {
+    const NOTE: &str = "users can turn off their archives";
+    let source = format!("{}[modules.mod_mam]\npm = {{}}\n", mongooseim::BASE);
+    convert(&source).unwrap().assert_notes(NOTE);
+    assert_lacks_note(
+        &convert(&format!("{source}user_prefs_store = 'rdbms'")).unwrap(),
+        NOTE,
+    );
+}
+
+#[test]
+fn data_that_only_meerkat_keeps_or_shows_is_noted() {
+    let source = format!(
+        "{}modules_enabled = {{'pep', 'blocklist'}} Component 'c.a.example' 'muc'",
+        prosody::BASE
+    );
+    let (with, without) = (convert(&source).unwrap(), convert(prosody::BASE).unwrap());
+    for note in [
+        "anyone can read a new node",
+        "can keep 10,000 items",
+        "a spam report",
+        "reserve a nickname",
+    ] {
+        with.assert_notes(note);
+        assert_lacks_note(&without, note);
+    }
+}
