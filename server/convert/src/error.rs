@@ -27,7 +27,9 @@ pub enum ConvertError {
     )]
     UnknownFormat(PathBuf),
     /// The file names no domain.
-    #[error("{0}: no domain is configured: specify the server's main configuration file")]
+    #[error(
+        "{0}: no domain is configured: specify the server's main configuration file, where its included files exist"
+    )]
     NoDomain(PathBuf),
     /// Settings that must not be dropped have no counterpart, or are invalid.
     #[error("{}", .0.iter().map(Note::to_string).collect::<Vec<_>>().join("\n"))]

@@ -129,6 +129,25 @@ impl Draft {
         name
     }
 
+    /// Notes the listeners whose `max_stanza_size` was below the shared limit in `key`.
+    pub fn shared_stanza_limit<'a>(
+        &mut self,
+        key: &str,
+        listeners: impl IntoIterator<Item = &'a Node>,
+    ) {
+        let shared = self.get(key).and_then(toml::Value::as_integer);
+        for limit in listeners.into_iter().map(|it| it.get("max_stanza_size")) {
+            if limit
+                .integer()
+                .zip(shared)
+                .is_some_and(|(own, shared)| 0 < own && own < shared)
+            {
+                let message = format!("`{key}` is the highest limit of all listeners");
+                self.note(limit, Label::MoreOpen, &message);
+            }
+        }
+    }
+
     pub fn encrypted_components(&mut self, listener: &Node) {
         self.note(
             listener,

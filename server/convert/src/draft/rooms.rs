@@ -7,6 +7,8 @@ use crate::tree::Node;
 pub(super) const ROOM_CREATORS: &str = "modules.muc.creators";
 /// The number of history messages, on all three servers.
 pub const DEFAULT_HISTORY: i64 = 20;
+/// The most history messages that a room's owner can choose in Meerkat.
+const MAX_HISTORY: i64 = 100;
 /// The occupant limit of both the service and a new room.
 pub const DEFAULT_OCCUPANTS: i64 = 200;
 
@@ -94,13 +96,13 @@ impl Draft {
 
     /// Checks a limit on the history of all rooms. One below the default hides earlier messages.
     pub fn history_limit(&mut self, limit: &Node) {
-        if limit.integer().is_some_and(|limit| limit < DEFAULT_HISTORY) {
-            self.note(
-                limit,
-                Label::LessPrivate,
-                "`modules.muc.history` is a default, which a room's owner can raise",
-            );
-        }
+        let label = match limit.integer() {
+            Some(..DEFAULT_HISTORY) => Label::LessPrivate,
+            Some(DEFAULT_HISTORY..MAX_HISTORY) => Label::Changed,
+            _ => return,
+        };
+        let message = "`modules.muc.history` is a default, which a room's owner can raise";
+        self.note(limit, label, message);
     }
 
     fn room_defaults(&mut self, defaults: &Node) {

@@ -84,10 +84,19 @@ fn pair_keys(keys: &[(PathBuf, &Node)], certificates: &[PathBuf], draft: &mut Dr
 /// Leaves ACME disabled, because enabling it accepts the CA's terms.
 fn convert_acme(acme: &Node, names_files: bool, draft: &mut Draft) {
     draft.set_some("tls.acme.directory", acme.get("ca_url").text());
-    draft.set_some(
-        "tls.acme.contact",
-        acme.get("contact").items().first().and_then(Node::text),
-    );
+    if let Some(contact) = acme.get("contact").items().first() {
+        match contact
+            .text()
+            .filter(|text| draft.accepts("tls.acme.contact", *text))
+        {
+            Some(address) => draft.set("tls.acme.contact", address),
+            None => draft.note(
+                contact,
+                Label::NotUsed,
+                "this is not a public email address; see `tls.acme.contact`",
+            ),
+        }
+    }
     // ejabberd orders certificates for the names that no file covers, including those of services.
     // Without this section, the check of the result reports a domain that has none.
     let is_intended = acme.is_set() || (!names_files && draft.list("tls.certificates").is_empty());

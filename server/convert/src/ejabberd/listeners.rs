@@ -30,6 +30,12 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
             module => draft.note(listener, Label::Lost, &format!("{module} is not supported")),
         }
     }
+    for (module, key) in [
+        ("ejabberd_c2s", "limits.stanza_bytes"),
+        ("ejabberd_s2s_in", "s2s.stanza_bytes"),
+    ] {
+        draft.shared_stanza_limit(key, host.listeners(module));
+    }
     check_exposure(&web, draft);
     check_bosh_module(host, draft);
     check_protocols(host, draft);
@@ -250,16 +256,22 @@ fn check_exposure(listeners: &[(&Node, bool)], draft: &mut Draft) {
         .map(|(listener, _)| (ip(listener), has_tls(listener)))
         .collect();
     let allows_plain = before.iter().any(|(_, has_tls)| !has_tls);
-    for (listener, _) in listeners {
+    for (listener, has_sessions) in listeners {
         let is_plain = allows_plain && !has_tls(listener);
         let was_served = before.iter().any(|(other, had_tls)| {
             (*other == ip(listener) || other == "::" || other == "0.0.0.0")
                 && !(is_plain && *had_tls)
         });
-        if !before.is_empty() && !was_served && !is_loopback(&ip(listener)) {
+        // A firewall or a proxy can also treat the ports of one address differently.
+        let label = if was_served || is_loopback(&ip(listener)) {
+            Label::Changed
+        } else {
+            Label::MoreOpen
+        };
+        if !before.is_empty() && !has_sessions {
             draft.note(
                 listener.get("port"),
-                Label::MoreOpen,
+                label,
                 "every HTTP listener serves WebSocket and BOSH",
             );
         }
@@ -305,12 +317,9 @@ fn convert_http(host: &Host<'_>, listener: &Node, draft: &mut Draft) -> Option<b
     if has_sessions && !listener.get("tls").flag() {
         draft.set("modules.websocket.require_tls", false);
     }
-    // WebSocket and BOSH sessions have the shaper of the first client listener.
-    if let Some(clients) = host
-        .listeners("ejabberd_c2s")
-        .first()
-        .filter(|_| has_sessions)
-    {
+    // WebSocket and BOSH sessions have the shaper of the first client listener. A listener that had
+    // none can serve them now, and must not be a way around it.
+    if let Some(clients) = host.listeners("ejabberd_c2s").first() {
         let (rate, burst) = rate_and_burst(host, clients, draft);
         entry = entry
             .with_some("bytes_per_second", rate)

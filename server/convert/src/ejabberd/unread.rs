@@ -20,6 +20,19 @@ pub const UNREAD: UnreadKeys = UnreadKeys {
             "Meerkat sends only its own headers; let a reverse proxy add these",
         ),
         (
+            "custom_headers",
+            |headers, _| {
+                has_descendant(headers, &|header| {
+                    header
+                        .name
+                        .eq_ignore_ascii_case("access-control-allow-origin")
+                        && header.scalar() != Some("*")
+                })
+            },
+            Label::Changed,
+            "the pages of any origin can use an upload's URL if they know it",
+        ),
+        (
             "outgoing_s2s_ipv?_address",
             |address, draft| draft.is_federated() && address.scalar() != Some("undefined"),
             Label::LessPrivate,

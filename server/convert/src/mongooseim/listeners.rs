@@ -29,6 +29,8 @@ pub(super) fn convert(host: &Host<'_>, all: &[Host<'_>], draft: &mut Draft) {
         let rate = convert_shaper(host, listener, draft);
         draft.raise("s2s.bytes_per_second", rate);
     }
+    draft.shared_stanza_limit("limits.stanza_bytes", listeners("c2s"));
+    draft.shared_stanza_limit("s2s.stanza_bytes", listeners("s2s"));
     for listener in listeners("component").iter().chain(listeners("service")) {
         if listener.get("tls").is_set() {
             draft.encrypted_components(listener);

@@ -86,6 +86,14 @@ pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
     if host.has("uptime") && !host.has("lastactivity") {
         draft.note(host.module_entry("uptime"), Label::Stricter, "`modules.last_activity` is off, because it also tells contacts when a user was last online");
     }
+    if host.has("lastactivity") {
+        let message = "each account's last logout is kept on disk, not in memory only";
+        draft.note(
+            host.module_entry("lastactivity"),
+            Label::LessPrivate,
+            message,
+        );
+    }
     convert_sessions(host, draft);
     convert_restrictions(host, draft);
     convert_archive(host, draft);

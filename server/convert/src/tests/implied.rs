@@ -277,3 +277,52 @@ fn data_that_only_meerkat_keeps_or_shows_is_noted() {
         assert_lacks_note(&without, note);
     }
 }
+
+#[test]
+fn lower_stanza_limit_of_one_listener_needs_attention() {
+    const NOTE: &str = "is the highest limit of all listeners";
+    for module in ["ejabberd_c2s", "ejabberd_s2s_in"] {
+        let source = |bytes| {
+            format!(
+                "hosts: [a.example]\nlisten:
+  - {{module: {module}, port: 1, max_stanza_size: {bytes}}}
+  - {{module: {module}, port: 2, max_stanza_size: 262144}}"
+            )
+        };
+        assert_each_warns(&source(65_536), &[("", NOTE)]);
+        assert_lacks_note(&convert(&source(262_144)).unwrap(), NOTE);
+    }
+    let listeners = "[[listen.c2s]]\nport = 1\nmax_stanza_size = 65536\n[[listen.c2s]]\nport = 2\nmax_stanza_size = 99999";
+    assert_each_warns(mongooseim::BASE, &[(listeners, NOTE)]);
+}
+
+#[test]
+fn listener_for_uploads_is_no_way_around_the_shaper() {
+    let source = "hosts: [a.example]\nshaper: {slow: 20000}\nlisten:
+  - {module: ejabberd_c2s, port: 1, shaper: slow}
+  - {module: ejabberd_http, port: 2, request_handlers: {/ws: ejabberd_http_ws}}
+  - {module: ejabberd_http, port: 3, request_handlers: {/upload: mod_http_upload}}";
+    let result = convert(source).unwrap();
+    result.assert_sets("listen.http = [{bytes_per_second = 20000}, {bytes_per_second = 20000}]");
+    result.assert_notes("listen[2].port: changed: every HTTP listener serves");
+    assert_lacks_note(&result, "listen[1].port");
+}
+
+#[test]
+fn smaller_differences_are_noted() {
+    let with_prosody = |more| convert(&format!("{}{more}", prosody::BASE)).unwrap();
+    let history = with_prosody("Component 'c.a.example' 'muc' max_history_messages = 50");
+    history.assert_notes("changed: `modules.muc.history` is a default");
+    with_prosody("modules_enabled = {'lastactivity'}").assert_notes("last logout is kept on disk");
+    let origin = "modules: {mod_http_upload: {custom_headers: {Access-Control-Allow-Origin: 'https://a.example'}}}";
+    let result = convert(&format!("{}{origin}", ejabberd::BASE)).unwrap();
+    result.assert_notes("the pages of any origin");
+}
+
+#[test]
+fn unusable_acme_contact_does_not_stop_the_conversion() {
+    let source = "hosts: [a.example]\nacme: {auto: false, contact: 'mailto:admin@localhost'}";
+    convert(source)
+        .unwrap()
+        .assert_notes("not a public email address");
+}
