@@ -24,6 +24,11 @@ export function may(command) {
   return current?.commands.includes(command) ?? false;
 }
 
+/** Returns the JID of the chat account that is signed in, or an empty string on the admin listener. */
+export function ownAccount() {
+  return SITE ? caller().name.replace(/^\w+:/, "") : "";
+}
+
 export function isSignedIn() {
   return current !== null;
 }

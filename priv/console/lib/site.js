@@ -10,14 +10,22 @@ export const SITE = meta("token") ? { name: meta("site"), domain: meta("domain")
 
 export const BRAND = SITE ? { name: SITE.name, logo: "../account/logo" } : { name: "Meerkat", logo: "logo.svg" };
 
-export async function hasWebClient() {
-  const details = await fetch("../account/details").then((response) => response.json()).catch(() => null);
-  return Boolean(details?.webClient);
+/** @returns {Promise<{webClient?: boolean, minPasswordLength?: number}>} Empty on the admin listener, and after an error. */
+export async function siteSettings() {
+  if (!SITE) return {};
+  const options = { signal: AbortSignal.timeout(TIMEOUT_MS) };
+  return fetch("../account/details", options).then((response) => response.json()).catch(() => ({}));
 }
 
-/** Ends the browser's session on the site, and returns whether the server has confirmed it. */
-export async function signOutOfSite() {
+/**
+ * Ends the web client's login and the browser's session on the site, and returns whether both have ended.
+ * @param {string} jid
+ */
+export async function signOutOfSite(jid) {
+  // The module belongs to the site, and does not exist on the admin listener.
+  const url = new URL("../account/chat-login.js", location.href);
+  const hasLeftChat = await import(url.href).then(({ endLogin }) => endLogin(jid)).then(() => true, () => false);
   const options = { method: "POST", headers: { "Content-Type": "application/json" }, body: "{}" };
   const response = await fetch("../account/logout", { ...options, signal: AbortSignal.timeout(TIMEOUT_MS) }).catch(() => null);
-  return response?.ok ?? false;
+  return hasLeftChat && Boolean(response?.ok);
 }

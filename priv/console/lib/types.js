@@ -43,7 +43,7 @@
  * @typedef {"account/registerUser" | "muc/createInstantRoom"} Creation
  * @typedef {"muc/changeRoomConfiguration" | "muc/deleteRoom" | "muc/kickUser" | "muc/setUserAffiliation"
  *   | "muc_light/deleteRoom" | "muc_light/kickUser" | "roster/deleteContact" | "upload/remove" | "message/remove"
- *   | "vcard/setVcard"} UnusedResult
+ *   | "vcard/setDisplayName" | "vcard/setVcard"} UnusedResult
  */
 
 /**

@@ -4,6 +4,8 @@ import { call } from "../lib/api.js";
 import { h } from "../lib/dom.js";
 import { shortName, splitJid } from "../lib/domains.js";
 import { href, navigate } from "../lib/router.js";
+import { ownAccount } from "../lib/session.js";
+import { siteSettings } from "../lib/site.js";
 import { LOCALE, t } from "../lib/texts.js";
 import { ask, show } from "../ui/dialog.js";
 import { checkbox, domainField, newPasswordField, radioField, selectField, textArea, textField } from "../ui/fields.js";
@@ -27,6 +29,7 @@ export function createAccount(domains, domain) {
     submit: t("Create account"),
     done: t("The account was created"),
     async run(value) {
+      await checkLength(value("password"));
       const args = { username: value("username").trim(), domain: value("domain"), password: value("password") };
       const created = await call("account/registerUser", args);
       navigate(href("accounts", created.jid));
@@ -77,6 +80,11 @@ export function resetPassword(user) {
     done: t("The password was changed"),
     async run(value) {
       const isByLink = value("method") === "link";
+      // The recovery ends this session and the password, so a link that is not copied in time would lock the administrator out.
+      if (isByLink && value("recover") && user === ownAccount()) {
+        throw new Error(t("To log out your own devices, select “Set it myself”."));
+      }
+      if (!isByLink && value("password")) await checkLength(value("password"));
       // Without a password, the server recovers only an account whose password LDAP or another backend manages.
       if (value("recover")) return recover(user, isByLink ? { resetLink: true } : { password: value("password") || null });
       if (!isByLink) return call("account/changeUserPassword", { user, newPassword: value("password") });
@@ -84,6 +92,15 @@ export function resetPassword(user) {
       return () => show(t("Send this link to {name}", { name: shortName(user) }), ...linkSharing(link));
     },
   });
+}
+
+/**
+ * The server exempts an operator's passwords from its minimum, but the users' site applies it.
+ * @param {string} password
+ */
+async function checkLength(password) {
+  const { minPasswordLength: count = 0 } = await siteSettings();
+  if ([...password].length < count) throw new Error(t("The password must have at least {count} characters.", { count }));
 }
 
 /**

@@ -5,7 +5,7 @@ import { fill, h } from "../lib/dom.js";
 import { domainNames, shortName, splitJid } from "../lib/domains.js";
 import { bytes, duration, timeToTheMinute } from "../lib/format.js";
 import { href } from "../lib/router.js";
-import { may } from "../lib/session.js";
+import { may, ownAccount } from "../lib/session.js";
 import { SITE } from "../lib/site.js";
 import { t } from "../lib/texts.js";
 import { ask } from "../ui/dialog.js";
@@ -15,10 +15,11 @@ import { emptyLine, emptyState, loader } from "../ui/loader.js";
 import { avatar, badge, button, card, muted, notice, pageHeader, time, twoLines } from "../ui/parts.js";
 import { reachBadge } from "../ui/reach.js";
 import { pagedTable, table } from "../ui/table.js";
-import { ban, deleteAccount, resetPassword, unban } from "./account-actions.js";
+import { deleteAccount, resetPassword, unban } from "./account-actions.js";
 import { profileCard } from "./account-profile.js";
 import { queueCard } from "./account-queue.js";
 import { accountStatus, accountsTitle, adminBadge } from "./accounts.js";
+import { banAuthor } from "./report-actions.js";
 import { affiliationBadge } from "./room.js";
 import { roomName } from "./rooms.js";
 
@@ -29,7 +30,7 @@ export function accountPage({ subject: user }) {
   const back = href("accounts", "", { domain: splitJid(user).domain });
   const [description, actions] = [h("span", {}, "\u00a0"), h("div", { class: "actions" })];
   const details = h("div", { class: "stack" });
-  const banButton = button(t("Ban"), () => ban(user), { kind: "danger" });
+  const banButton = button(t("Ban"), () => banAuthor(user), { kind: "danger" });
   const ifMissing = fallback(null, "notFound", "notServed");
   const load = () =>
     Promise.all([call("account/getUserDetails", { user }).catch(ifMissing), call("account/getBan", { user }).catch(ifMissing)]);
@@ -43,10 +44,12 @@ export function accountPage({ subject: user }) {
     fill(description, summary(account));
     banButton.hidden = account.banned;
     if (!details.hasChildNodes()) {
+      // An administrator would need a shell to get back in.
+      const isOwn = account.jid === ownAccount();
       fill(actions,
-        may("invite/resetPassword") && button(t("Reset password"), () => resetPassword(user), { icon: "tokens" }),
-        may("account/banUser") && banButton,
-        may("account/removeUser") && button(t("Delete"), () => deleteAccount(user), { kind: "danger" }));
+        may("invite/resetPassword") && button(t("Reset password"), () => resetPassword(account.jid), { icon: "tokens" }),
+        !isOwn && may("account/banUser") && banButton,
+        !isOwn && may("account/removeUser") && button(t("Delete"), () => deleteAccount(user), { kind: "danger" }));
       fill(details, cards(user));
     }
     return [banNotice(user, banState), limits(account)];

@@ -3,7 +3,7 @@
 import { call, fallback, finish } from "../lib/api.js";
 import { inAllDomains, shortName, splitJid } from "../lib/domains.js";
 import { sum } from "../lib/format.js";
-import { may } from "../lib/session.js";
+import { may, ownAccount } from "../lib/session.js";
 import { plural, t } from "../lib/texts.js";
 import { ask } from "../ui/dialog.js";
 import { checkbox } from "../ui/fields.js";
@@ -34,8 +34,16 @@ export function senderActions(jid, context) {
     return may("spam/block") && button(t("Block"), () => addEntry(jid, cleanUp(author, context)), options);
   }
   const user = `${local}@${domain}`;
-  return local !== "" && may("account/banUser")
+  return local !== "" && user !== ownAccount() && may("account/banUser")
     && button(t("Ban"), () => ban(user, { reason: t("Reported by users"), ...cleanUp(user, context) }), options);
+}
+
+/**
+ * Bans an account without a report, and offers to remove its messages.
+ * @param {string} user
+ */
+export function banAuthor(user) {
+  ban(user, cleanUp(user, { domains: [splitJid(user).domain], reports: [], settled: null }));
 }
 
 /** @param {string} jid */

@@ -5,8 +5,8 @@ import { fill, h } from "../lib/dom.js";
 import { splitJid } from "../lib/domains.js";
 import { counted } from "../lib/format.js";
 import { currentRoute, href } from "../lib/router.js";
-import { caller, may, signOut } from "../lib/session.js";
-import { BRAND, SITE, hasWebClient, signOutOfSite } from "../lib/site.js";
+import { caller, may, ownAccount, signOut } from "../lib/session.js";
+import { BRAND, SITE, signOutOfSite, siteSettings } from "../lib/site.js";
 import { t, translationNote } from "../lib/texts.js";
 import { sections } from "../pages/index.js";
 import { icon } from "./icons.js";
@@ -129,9 +129,9 @@ function themeButton() {
 
 function siteLinks() {
   const chat = h("a", { href: "../chat/", hidden: true }, icon("chat"), t("Chat in this browser"));
-  void hasWebClient().then((isServed) => (chat.hidden = !isServed));
+  void siteSettings().then(({ webClient }) => (chat.hidden = !webClient));
   const leave = async () => {
-    if (await signOutOfSite()) location.replace("../account/");
+    if (await signOutOfSite(ownAccount())) location.replace("../account/");
     else toast(t("You could not be signed out. Try again."), "failed");
   };
   return h("nav", { class: "site-links", "aria-label": BRAND.name },
@@ -143,6 +143,6 @@ function siteLinks() {
 }
 
 function accountBox() {
-  const { local, domain } = splitJid(caller().name.replace(/^\w+:/, ""));
+  const { local, domain } = splitJid(ownAccount());
   return h("footer", {}, twoLines(local, domain), themeButton());
 }

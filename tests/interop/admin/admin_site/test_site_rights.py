@@ -20,7 +20,7 @@ SITE_COMMANDS = """
     invite/create invite/list invite/resetPassword invite/revoke message/get message/remove message/removeByAuthor
     report/delete report/list roster/deleteContact roster/listContacts server/doctor server/status
     session/countSessions session/kickUserSession session/listUserSessions spam/allow spam/block spam/list spam/status
-    spam/unblock stat/usage upload/usage vcard/getVcard vcard/setVcard
+    spam/unblock stat/usage upload/usage vcard/getVcard vcard/setDisplayName vcard/setVcard
 """.split()
 
 
@@ -87,7 +87,8 @@ def test_only_reported_messages_are_read_and_removed(site, administrator, log_in
         progress = administrator.request("message/removeByAuthor", {"author": author, "domain": DOMAIN, "dryRun": is_dry_run})
         assert not [word for word in (reporter, room, "Private") if word.encode() in progress.body]
         items = [json.loads(line)["item"] for line in progress.body.splitlines() if line]
-        assert [item["done"] for item in items] == [False] * (len(items) - 1) + [True] and items[-1]["messages"] == 2
+        # Progress after each archive would reveal the author's contacts by their positions.
+        assert [(item["done"], item["messages"]) for item in items] == [(True, 2)]
     assert "Private" not in archive(victim) + archive(victim, room)
 
 

@@ -7,6 +7,7 @@ from meerkat_tests.server import ADMIN, DOMAIN, Server, unique
 from meerkat_tests.waiting import eventually
 from support.browser import DESKTOP, PHONE, Browser
 from support.console import SOURCE, report
+from support.rooms import muc_room
 
 pytestmark = pytest.mark.long
 
@@ -23,7 +24,7 @@ TEXTS = """[...document.querySelectorAll("body *")].filter((one) => !one.closest
 @pytest.fixture(scope="module")
 def family(tmp_path_factory, name_server):
     settings = {"general": {"hosts": [DOMAIN], "name_servers": [name_server.address]}, "admin": {"site": True},
-                "modules": {"invites": {"site_name": SITE_NAME}}}
+                "modules": {"invites": {"site_name": SITE_NAME}, "register": {"min_password_length": 8}}}
     with Server(tmp_path_factory.mktemp("family"), settings) as server:
         server.secrets.add(PASSWORD)
         server.call("account/registerUser", domain=DOMAIN, username="admin", password=PASSWORD)
@@ -50,7 +51,7 @@ def open_administration(browser, server, size=PHONE, **options):
     if "/account/" in browser.evaluate("location.pathname"):
         # The labels depend on the language.
         for field, text in (("#username", "admin"), ("#password", f"{PASSWORD}\n")):
-            browser.evaluate(f"document.querySelector('{field}').focus()")
+            browser.evaluate(f"document.querySelector('{field}').focus(); document.activeElement.select()")
             browser.run("type", text)
     browser.run("waitFor", "document.querySelector('.tiles') && !document.querySelector('[aria-busy]')")
     browser.problems()
@@ -134,7 +135,7 @@ def test_navigation_is_short_and_leads_back_to_the_site(family, own_browser):
     # This server has no web client.
     assert own_browser.texts(".site-links a:not([hidden])") == ["Home", "Your account"]
     assert own_browser.violations() == []
-    assert own_browser.evaluate("[sessionStorage.length, localStorage.length]") == [0, 0]
+    assert own_browser.evaluate("({...sessionStorage, ...localStorage})") == {"meerkat-address": ADMIN}
     assert "There is no such page" in own_browser.visit("tokens")
     own_browser.click("Sign out")
     own_browser.run("waitFor", "location.pathname === '/account/'")
@@ -207,6 +208,65 @@ def test_spammer_is_banned_and_the_messages_are_removed(family, phone, log_in):
     phone.sees("2 messages were removed", within="#toasts")
     assert family.call("account/getBan", user=spammer.jid)["banned"] and family.call("report/list", jid=spammer.jid) == []
     assert not {"Cheap poison", "uncited"} & set(victim.mam().bodies)
+
+
+def test_ban_without_a_report_removes_the_messages(family, phone, log_in):
+    spammer, victim = family.account("tybalt"), log_in(family.account("juliet"))
+    log_in(spammer).say(victim.account.jid, "Cheap poison")
+    victim.hears("Cheap poison")
+    phone.visit(f"accounts/{spammer.jid}")
+    phone.click("Ban")
+    phone.click("Remove all their messages", role="checkbox")
+    phone.submit("Ban account", {"Reason": "spam"})
+    phone.sees("1 message was removed", within="#toasts")
+    assert "Cheap poison" not in victim.mam().bodies
+
+
+def test_administrator_cannot_lock_the_own_account(family, phone, log_in):
+    report(log_in(family.account("juliet")), ADMIN, "")
+    phone.visit("reports")
+    assert phone.texts("tr:has(.comment) button") == ["Dismiss"]
+    family.call("report/delete", jid=ADMIN)
+    phone.visit(f"accounts/{ADMIN.upper()}")
+    assert not {"Ban", "Delete"} & set(phone.texts("main button"))
+    phone.click("Reset password")
+    phone.click("A device is lost, or someone else has access", role="checkbox")
+    phone.click("Continue")
+    phone.sees("To log out your own devices", within="dialog [role=alert]")
+    assert family.call("account/checkPassword", user=ADMIN, password=PASSWORD)["correct"]
+
+
+def test_display_name_is_corrected(family, phone):
+    user = family.account("nurse").jid
+    family.call("vcard/setDisplayName", user=user, name="Oma")
+    assert "Oma" in phone.visit(f"accounts/{user}")
+    phone.click("Edit: profile")
+    phone.submit("Save profile", {"Name": "Angelica"})
+    phone.sees("Angelica", within=".facts")
+    assert family.call("account/getUserDetails", user=user)["name"] == "Angelica"
+    assert family.call("vcard/getVcard", user=user) == {"nickname": ["Angelica"]}
+    for jid, name, code in ((user, "two\nlines", "badRequest"), (f"x{user}", "Nobody", "notFound")):
+        assert family.post("vcard/setDisplayName", {"user": jid, "name": name}).json["code"] == code
+
+
+def test_password_that_the_administrator_sets_has_the_minimum_length(family, phone):
+    juliet = family.account("juliet")
+    phone.visit(f"accounts/{juliet.jid}")
+    phone.click("Reset password")
+    phone.click("Set it myself", role="radio")
+    phone.fill({"New password": "1234567"})
+    phone.click("Continue")
+    phone.sees("at least 8 characters", within="dialog [role=alert]")
+    phone.submit("Continue", {"New password": "12345678"})
+    assert family.call("account/checkPassword", user=juliet.jid, password="12345678")["correct"]
+
+
+def test_report_about_a_nickname_without_a_message_explains_the_next_step(family, phone, log_in):
+    occupant = f"{muc_room(family)}/Cat"
+    report(log_in(family.account("juliet")), occupant, "")
+    assert "Ask the reporter whom to ban" in phone.visit("reports")
+    assert phone.texts("tr:has(.comment) button") == ["Dismiss"] and phone.violations() == []
+    family.call("report/delete", jid=occupant)
 
 
 def test_remote_sender_is_blocked_and_unblocked(family, phone, log_in):

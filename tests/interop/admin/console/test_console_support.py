@@ -66,7 +66,7 @@ def test_profile_rooms_and_offline_messages_of_an_account(site, console):
     console.submit("Save profile", {"Name": "Juliet Capulet", "E-mail address": "juliet@mail.example"})
     console.sees("juliet@mail.example")
     email = [{"tags": ["INTERNET"], "userId": "juliet@mail.example"}]
-    assert site.call("vcard/getVcard", user=user) == {**kept, "formattedName": "Juliet Capulet", "email": email}
+    assert site.call("vcard/getVcard", user=user) == {**kept, "nickname": ["Juliet Capulet"], "email": email}
 
 
 def test_lists_are_filtered(site, console, log_in):

@@ -39,6 +39,11 @@ def verona(tmp_path_factory):
         server.assert_no_secrets_in_log()
 
 
+@pytest.fixture(scope="module")
+def admin(verona):
+    return verona.account(ADMIN.partition("@")[0], is_exact=True)
+
+
 @pytest.fixture
 def browser():
     """Each test has its own cookies and storage."""
@@ -59,6 +64,14 @@ def sign_in(browser, account):
     browser.click("Sign in")
 
 
+def logs_in_by_hand(browser, jid, password):
+    """The web client must suggest the address, and ask for the password."""
+    browser.run("waitFor", f"document.querySelector('[name=jid]')?.value === '{jid}'")
+    browser.fill({"Password": password})
+    browser.click("Log in")
+    browser.run("waitFor", "document.querySelector('converse-roster')")
+
+
 def chat_as(browser, jid):
     """Follows the link to the web client, which must log in by itself."""
     browser.click("Chat in this browser", role="link")
@@ -66,10 +79,10 @@ def chat_as(browser, jid):
     assert browser.evaluate("localStorage.getItem('conversejs-session-jid')") == jid
 
 
-def register(browser, server, name, **invitation):
+def register(browser, server, name, password=PASSWORD, **invitation):
     username = unique("paris")
     browser.open(page_of(server, server.call("invite/create", domain=DOMAIN, **invitation)))
-    browser.fill({"Your name": name, "Username": username, "Password": PASSWORD})
+    browser.fill({"Your name": name, "Username": username, "Password": password})
     browser.click("Create account")
     browser.sees("Your account is ready")
     return f"{username}@{DOMAIN}"
@@ -176,15 +189,98 @@ def test_account_is_managed_by_keyboard(verona, browser):
     act("#export", PASSWORD)
     browser.sees("in your browser's downloads")
     assert json.loads(browser.evaluate("saved.text()"))["account"]["jid"] == juliet.jid
+    assert juliet.jid in browser.evaluate(STORED)
     act("#delete", PASSWORD)
     browser.sees("Your account is deleted")
     assert not verona.call("account/checkUser", user=juliet.jid)["exist"] and not logs_in(juliet)
-    assert browser.evaluate("localStorage.getItem('conversejs-session-jid')") is None
+    assert juliet.jid not in browser.evaluate(STORED)
 
 
 @pytest.mark.long
-def test_sign_in_leads_to_the_page_that_asked_for_it(verona, browser):
-    admin = verona.account(ADMIN.partition("@")[0], is_exact=True)
+@pytest.mark.parametrize("link, password", [("Your account", "abcd\u00a0efgh"), ("Home", "abcde\u0301fgh m²")])
+def test_new_user_is_logged_in_after_a_detour_and_with_any_password(verona, browser, link, password):
+    jid = register(browser, verona, "Oma", password)
+    browser.click(link, role="link")
+    browser.run("waitFor", "!location.pathname.includes('invite') && document.readyState === 'complete'")
+    browser.wait_until_loaded()
+    assert "abcd" not in browser.evaluate(STORED)
+    browser.evaluate("document.querySelector('a[data-page=chat]').click()")
+    browser.sees("Oma", within="converse-user-profile")
+    browser.click("Account", role="link")
+    browser.click("Sign out")
+    browser.sees("You are signed out")
+    browser.run("goto", url(verona, "chat/"))
+    browser.run("waitFor", "document.querySelector('[name=jid]')")
+    browser.evaluate(f"document.querySelector('[name=jid]').value = '{jid}'")
+    logs_in_by_hand(browser, jid, password)
+
+
+@pytest.mark.long
+def test_sign_out_cancels_a_login_that_the_web_client_has_not_used(verona, browser):
+    jid = register(browser, verona, "Oma")
+    browser.click("Your account", role="link")
+    browser.click("Sign out")
+    browser.sees("You are signed out")
+    assert jid not in browser.evaluate(STORED)
+
+
+@pytest.mark.long
+def test_administration_gives_the_web_client_no_keys_and_its_sign_out_ends_the_chat(verona, browser, admin):
+    def sessions():
+        return verona.call("account/getUserDetails", user=admin.jid)["sessions"]
+
+    browser.open(url(verona, "admin/"))
+    sign_in(browser, admin)
+    browser.run("waitFor", "location.pathname === '/admin/'")
+    browser.click("Chat in this browser", role="link")
+    browser.run("waitFor", "document.querySelector('#converse-login')")
+    assert '"ck' not in browser.evaluate(STORED)
+    logs_in_by_hand(browser, admin.jid, admin.password)
+    eventually(lambda: '"ck' in browser.evaluate(STORED), "the stored keys")
+    browser.run("goto", url(verona, "admin/"))
+    browser.click("Sign out")
+    browser.run("waitFor", "location.pathname === '/account/'")
+    assert '"ck' not in browser.evaluate(STORED)
+    browser.run("goto", url(verona, "chat/"))
+    browser.run("waitFor", "document.querySelector('#converse-login')")
+
+    # The web client stays open while another tab signs out.
+    browser.run("goto", url(verona, "account/?next=chat"))
+    sign_in(browser, admin)
+    browser.run("waitFor", "document.querySelector('converse-roster')")
+    before = sessions()
+    browser.evaluate("void (window.other = open('../account/'))")
+    browser.run("waitFor", "other.document.querySelector('#sign-out')?.onclick")
+    browser.evaluate("other.document.querySelector('#sign-out').click()")
+    eventually(lambda: sessions() < before, "the logout")
+
+
+@pytest.mark.long
+def test_only_an_administrator_is_warned_before_the_deletion(verona, browser, admin):
+    for account in (admin, verona.account()):
+        browser.open(url(verona, "account/"), size=PHONE)
+        sign_in(browser, account)
+        browser.click("Delete account")
+        browser.sees("for good", within="#action")
+        assert ("needs a shell" in browser.text("#action")) == (account is admin)
+        assert browser.violations() == []
+        browser.run("press", "Escape")
+        browser.click("Sign out")
+        browser.sees("You are signed out")
+
+
+@pytest.mark.long
+def test_room_of_a_group_shows_the_display_name(verona, browser):
+    group = unique("family")
+    room = f"{group}@conference.{DOMAIN}"
+    verona.call("group/create", domain=DOMAIN, name=group)
+    verona.call("group/setRoom", domain=DOMAIN, name=group, room=room)
+    chat_as(browser, register(browser, verona, "Oma Käthe ❤️", group=[group]))
+    eventually(lambda: [user["nick"] for user in verona.call("muc/listRoomUsers", room=room)] == ["Oma Käthe"], "the nickname")
+
+
+@pytest.mark.long
+def test_sign_in_leads_to_the_page_that_asked_for_it(verona, browser, admin):
     browser.open(url(verona))
     browser.evaluate("document.querySelector('[data-page=admin]').click()")
     browser.sees("an administrator's account")

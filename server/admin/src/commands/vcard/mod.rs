@@ -1,5 +1,6 @@
 //! `meerkatctl vcard ...`: vcard-temp (XEP-0054), as the JSON object of MongooseIM's API.
 
+mod display_name;
 mod fields;
 mod single_field;
 
@@ -39,6 +40,15 @@ pub enum VcardCommand {
         #[arg(long)]
         text: String,
     },
+    /// Set the name that an account's contacts see
+    SetDisplayName {
+        /// The account's JID
+        #[arg(long, value_name = "JID")]
+        user: String,
+        /// The new name; an empty one removes it
+        #[arg(long)]
+        name: String,
+    },
 }
 
 pub(super) const RULES: &[Rule] = &[
@@ -51,6 +61,9 @@ pub(super) const RULES: &[Rule] = &[
         .on_site(),
     Rule::manage("vcard/getField", Read, &[Target::Account("user")]),
     Rule::manage("vcard/setField", Change, &[Target::Account("user")]).ignores_key(),
+    Rule::manage("vcard/setDisplayName", Change, &[Target::Account("user")])
+        .ignores_key()
+        .on_site(),
 ];
 
 /// Arguments of `setVcard`.
@@ -103,6 +116,9 @@ impl VcardCommand {
             Self::GetField(field) => to.single(|admin| single_field::get(admin, field)),
             Self::SetField { field, text } => {
                 to.single(|admin| single_field::set(admin, field, text))
+            }
+            Self::SetDisplayName { user, name } => {
+                to.single(|admin| display_name::set(admin, user, name))
             }
         }
     }

@@ -1,6 +1,6 @@
 // Shows what has access to the signed-in account, revokes it, and creates app passwords.
 
-import { deriveLogin, forgetLogin, passLogin, suggestAddress, suggestedAddress } from "./chat-login.js";
+import { deriveLogin, endLogin, forgetLogin, passLogin, suggestAddress, suggestedAddress } from "./chat-login.js";
 import {
   element, find, formatTime, input, linkTo, linkToDomain, onSubmit, ownApp, prepareFields, request, showContacts, showError,
   showHeader, text,
@@ -28,7 +28,10 @@ async function load() {
   const explanation = location.hash === "#signed-out" ? "signedOutHere" : "accountIntro";
   if (account.error === "signedOut") showSignIn("accountTitle", next === "admin" ? "adminSignIn" : explanation);
   else if (account.error) showHeader(text("unreachableTitle"), account.error);
-  else if (!goToNext(account)) showAccount(account);
+  else {
+    suggestAddress(account.jid);
+    if (!goToNext(account)) showAccount(account);
+  }
 }
 
 /** @type {(account: Account) => boolean} */
@@ -88,13 +91,12 @@ async function signIn() {
 async function signOut(jid) {
   const { error } = await request("logout", {});
   if (error) return showHeader(text("unreachableTitle"), error);
-  leave(jid, "accountTitle", hasProvider ? "signedOutHere" : "signedOut");
+  await endLogin(jid);
+  leave("accountTitle", hasProvider ? "signedOutHere" : "signedOut");
 }
 
-/** @type {(jid: string, title: string, explanation: string) => void} */
-function leave(jid, title, explanation) {
-  forgetLogin(jid);
-  suggestAddress("");
+/** @type {(title: string, explanation: string) => void} */
+function leave(title, explanation) {
   input("username").value = "";
   showSignIn(title, explanation);
   find("h1").focus();
@@ -125,7 +127,7 @@ function showAccount(account) {
       chatLogin = await deriveLogin(changed, password);
       await load();
     },
-    onDeleted: () => leave(jid, "deletedTitle", "deleted"),
+    onDeleted: () => endLogin(jid, { isDeleted: true }).then(() => leave("deletedTitle", "deleted")),
     onSignedOut: () => showSignIn("accountTitle", "signedOut"),
   });
   find("#passwords").hidden = !passwords;

@@ -124,12 +124,12 @@ function carryLogin(jid, password) {
   // The web client would otherwise try the keys of the old password.
   forgetLogin(jid);
   suggestAddress(jid);
-  const links = document.querySelectorAll('a[data-page="chat"], a[data-page="account"]');
-  for (const link of /** @type {NodeListOf<HTMLAnchorElement>} */ (links)) {
+  for (const link of /** @type {NodeListOf<HTMLAnchorElement>} */ (document.querySelectorAll("a[data-page]"))) {
     link.onclick = async (event) => {
       event.preventDefault();
       const account = linkTo("account").hidden ? {} : await request("../account/login", { user: jid, password });
-      if (link.dataset.page === "chat") await passLogin(await deriveLogin({ jid, ...account }, password));
+      // Each of the pages leads on to the web client.
+      if (!linkTo("chat").hidden) await passLogin(await deriveLogin({ jid, ...account }, password));
       // The used link is not worth going back to, and this page has the password.
       location.replace(link.href);
     };

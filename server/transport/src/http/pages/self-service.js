@@ -3,11 +3,11 @@
 import { element, find, input, onSubmit, post, request, showError, text } from "./page.js";
 
 /**
- * @typedef {{jid: string, name: string | null, minPasswordLength: number, passwordEndsAccess: boolean,
+ * @typedef {{jid: string, name: string | null, minPasswordLength: number, passwordEndsAccess: boolean, inAdmins: boolean,
  *   allowed: {name: boolean, password: boolean, export: boolean, delete: boolean}}} Profile
  * @typedef {{onPasswordChanged: (account: {jid: string}, password: string) => Promise<void>, onDeleted: () => void,
  *   onSignedOut: () => void}} Listener
- * @typedef {{title: string, explanation: string, fields: string[], isDangerous?: boolean,
+ * @typedef {{title: string, explanation: string, warning?: string, fields: string[], isDangerous?: boolean,
  *   perform: () => Promise<{error?: string}>, finish: (result: any) => unknown}} Action
  */
 
@@ -64,6 +64,7 @@ export function showSelfService(profile, hasPassword, listener) {
   offer("#delete", {
     title: "deleteAccount",
     explanation: text("deleteDetails", jid),
+    warning: profile.inAdmins ? text("deleteAdministrator") : "",
     fields: [hasPassword ? "current" : "confirmation"],
     isDangerous: true,
     perform: () => request("delete", proof()),
@@ -87,9 +88,10 @@ async function rename(listener) {
 }
 
 /** @type {(action: Action, profile: Profile, listener: Listener) => void} */
-function ask({ title, explanation, fields, isDangerous = false, perform, finish }, profile, listener) {
+function ask({ title, explanation, warning = "", fields, isDangerous = false, perform, finish }, profile, listener) {
   find("#action h2").textContent = find("#perform").textContent = text(title);
   find("#action .muted").textContent = explanation;
+  Object.assign(find("#action-warning"), { textContent: warning, hidden: !warning });
   find("#perform").classList.toggle("danger", isDangerous);
   for (const field of FIELDS) find(`#asks-${field}`).hidden = !fields.includes(field);
   for (const field of [...FIELDS, "action"]) showError(field, "");

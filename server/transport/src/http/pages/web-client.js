@@ -1,6 +1,8 @@
 // Starts Converse.js for the server that served this page. `?bosh` selects BOSH instead of WebSocket.
 import converse from "./web-client/converse.min.js";
-import { forgetLogin, suggestAddress, suggestedAddress, takeLogin } from "./web-client/chat-login.js";
+import {
+  forgetLogin, onEndedLogin, preparePassword, suggestAddress, suggestedAddress, takeLogin,
+} from "./web-client/chat-login.js";
 
 const NICK = "http://jabber.org/protocol/nick";
 
@@ -71,6 +73,7 @@ function followLocalLogin({ api, state, session }) {
       feedback.set({ connection_status: Strophe.Status.AUTHFAIL, message: texts.logInAgain });
     });
   });
+  onEndedLogin((jid) => jid === session.get("bare_jid") && api.user.logout());
   // On a shared computer, the account page must not stay signed in.
   api.listen.on("beforeLogout", async () => {
     const jid = session.get("bare_jid");
@@ -78,6 +81,37 @@ function followLocalLogin({ api, state, session }) {
     if (!server.accountPage) return;
     const account = await fetch(here("/account/details")).then((answer) => answer.json()).catch(() => ({}));
     if (account.jid === jid) await fetch(here("/account/logout"), { method: "POST" }).catch(console.warn);
+  });
+}
+
+// Strophe.js derives SCRAM keys from the password as typed. PLAIN stays unchanged, because LDAP may need the exact text.
+function prepareScramPasswords() {
+  const { SASLSHA1, SASLSHA256, SASLSHA384, SASLSHA512 } = converse.env.Strophe;
+  for (const { prototype } of [SASLSHA1, SASLSHA256, SASLSHA384, SASLSHA512]) {
+    const { onChallenge } = prototype;
+    prototype.onChallenge = function (connection, ...others) {
+      if (typeof connection.pass === "string") connection.pass = preparePassword(connection.pass);
+      return onChallenge.call(this, connection, ...others);
+    };
+  }
+}
+
+// Joins rooms under the display name. Converse.js takes the username for a bookmark without a nickname, such as a group's.
+function useNameInRooms({ api, exports, session, state }) {
+  const { Strophe } = converse.env;
+  exports.getDefaultMUCNickname = () => {
+    const jid = session.get("bare_jid");
+    // A resourcepart cannot have every symbol or invisible character (RFC 7622 section 3.4).
+    const name = state.vcards?.get(jid)?.get("nickname")?.replace(/[^\p{L}\p{M}\p{N}\p{P} ]|\p{DI}|\p{Me}/gu, "").trim();
+    return name || Strophe.unescapeNode(Strophe.getNodeFromJid(jid));
+  };
+  const { create } = api.rooms;
+  api.rooms.create = (jid, settings = {}) =>
+    (typeof jid === "string" && typeof settings === "object" ? api.rooms.get(jid, settings ?? {}, true) : create(jid, settings));
+  api.listen.on("getNicknameForMUC", async (_, nickname) => {
+    await api.waitUntil("VCardsInitialized");
+    await api.vcard.update(session.get("bare_jid")).catch(console.warn);
+    return nickname;
   });
 }
 
@@ -176,7 +210,11 @@ converse.plugins.add("meerkat", {
     improveAccessibility(this._converse);
     if (server.singleSignOn) followSignOut(api);
     else if (!server.guests) followLocalLogin(this._converse);
-    if (!server.guests) followNames(this._converse);
+    if (!server.guests) {
+      prepareScramPasswords();
+      followNames(this._converse);
+      useNameInRooms(this._converse);
+    }
     if (!server.push || server.guests || !("PushManager" in window)) return;
     const enable = () => {
       if (Notification.permission === "granted" && api.connection.connected()) enablePush({ api }).catch(console.warn);

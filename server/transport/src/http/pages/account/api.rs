@@ -119,6 +119,8 @@ pub async fn details(visit: Visit) -> Answer {
         // The devices must be revocable even if the name cannot be read.
         "name": self_service.name(&jid).await.ok(),
         "admin": config.may_use_admin_site(&jid),
+        // Unlike `admin`, this does not depend on `admin.site`.
+        "inAdmins": config.general.admins.contains(&jid),
         "allowed": self_service.allowed(&jid)?,
         "minPasswordLength": config.modules.register.min_password_length,
         "passwordEndsAccess": config.auth.password_change_ends_access,
