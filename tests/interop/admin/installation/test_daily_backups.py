@@ -121,6 +121,23 @@ def test_retention_deletes_only_the_oldest_daily_backups(start_server, scheduled
 
 
 @pytest.mark.long
+def test_empty_database_displaces_no_backup(start_server, scheduled, offline, daily):
+    server = start_server(offline)
+    server.account()
+    server.configure(merge(scheduled, {"storage": {"backup": {"keep": 1}}}))
+    server.ctl("server", "reload")
+    good = todays(daily)
+    server.stop()
+    good = redate(good, -1)
+    for file in server.data.glob("meerkat.db*"):
+        file.unlink()
+    server.start()
+    eventually(lambda: gauge(server, "failures") > 0, "the failure")
+    assert has(findings(server, "backup"), "warning", f"no accounts, unlike the backup {good}")
+    assert names(daily) == [good.name]
+
+
+@pytest.mark.long
 @needs_root
 def test_backup_that_does_not_fit_keeps_the_old_ones(scheduled, daily, tmp_path):
     settings = merge(scheduled, {"storage": {"backup": {"keep": 1}}})

@@ -54,6 +54,12 @@ pub enum BackupError {
         /// The bytes that are free.
         free: u64,
     },
+    /// The database seems to be lost, and its backups would displace the good ones.
+    #[error(
+        "the database has no accounts, unlike the backup {0}: restore that backup, or rename the \
+         earlier ones if the accounts were deleted on purpose"
+    )]
+    NoAccounts(PathBuf),
     /// The given directory or archive contains no database.
     #[error("{0} is not a backup: it contains no {DATABASE}")]
     NoBackup(PathBuf),

@@ -17,9 +17,10 @@ use super::copying::{self, ScratchDir, Transfer, at};
 use super::save::each_blob;
 use crate::maintenance::backup::daily::{DailyBackups, DailyRun, UNFINISHED, name_at};
 use crate::maintenance::backup::{
-    BackupContents, BackupError, COLD, CONFIGURATION, CREATED, CopyError, FileTotals, UPLOADS,
+    BackupContents, BackupError, COLD, CONFIGURATION, CREATED, CopyError, DATABASE, FileTotals,
+    UPLOADS,
 };
-use crate::sqlite::{backup as database, suffixed};
+use crate::sqlite::{self, backup as database, suffixed};
 
 /// A backup leaves this share of its disk free, but need not leave more than `RESERVE_MAX_BYTES`.
 const RESERVE_PERCENT: u64 = 5;
@@ -41,12 +42,26 @@ impl LocalData {
             return Ok(None);
         }
         let previous = backups.latest().map(|latest| latest.path.as_path());
+        if let Some(previous) = previous {
+            self.require_accounts(previous).await?;
+        }
         let contents = tokio::select! {
             saved = self.save_today(run, previous) => saved?,
             () = until_cancelled(run.is_cancelled) => return Err(CopyError::Cancelled.into()),
         };
         delete_surplus(run)?;
         Ok(Some(contents))
+    }
+
+    /// A server whose data directory is lost, or not mounted, starts with an empty database.
+    async fn require_accounts(&self, previous: &Path) -> Result<(), BackupError> {
+        if database::accounts(&self.database).await? > 0 {
+            return Ok(());
+        }
+        match database::accounts(&sqlite::Options::new(previous.join(DATABASE))).await {
+            Ok(0) => Ok(()),
+            Ok(_) | Err(_) => Err(BackupError::NoAccounts(previous.to_owned())),
+        }
     }
 
     async fn save_today(
