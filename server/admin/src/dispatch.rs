@@ -172,6 +172,10 @@ impl Admin {
                 Ok(()) => self.admit(caller, &call).await,
                 Err(refusal) => Err(refusal),
             };
+            let admitted = match admitted {
+                Ok(permit) => (self.check_peers(caller, &call).await).map(|()| permit),
+                refused => refused,
+            };
             let outcome = match admitted {
                 Ok(_permit) => {
                     record.start();

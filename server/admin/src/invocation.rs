@@ -63,9 +63,10 @@ impl Invocation {
     /// Returns the addresses or names that the command has for a target. They are not validated.
     pub fn values(&self, target: &Target) -> Vec<String> {
         match *target {
-            Target::Scope(path) | Target::Account(path) | Target::Recorded(path) => {
-                self.texts(path).map(str::to_owned).collect()
-            }
+            Target::Scope(path)
+            | Target::Account(path)
+            | Target::Recorded(path)
+            | Target::Peer(path) => self.texts(path).map(str::to_owned).collect(),
             Target::AccountParts { username, domain } | Target::Invitee { username, domain } => {
                 let username = self.texts(username).next();
                 let join = |domain: &str| match username {

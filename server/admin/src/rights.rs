@@ -113,7 +113,7 @@ impl Admin {
     /// cannot bypass the checks.
     fn addresses(&self, call: &Invocation, target: &Target) -> Result<Vec<Jid>, Refusal> {
         match *target {
-            Target::Recorded(_) => return Ok(Vec::new()),
+            Target::Recorded(_) | Target::Peer(_) => return Ok(Vec::new()),
             Target::AccountParts { username, domain } | Target::Invitee { username, domain } => {
                 if let Some(parts) = call.texts(username).zip(call.texts(domain)).next() {
                     // The domain comes first, so that a caller learns nothing about other domains.

@@ -90,8 +90,8 @@ pub enum Effect {
 /// An argument of a command, by its key in the serialized command. A dot selects a key of the
 /// objects in a list, as in `users.jid`.
 ///
-/// For a caller that is limited to domains, each target other than `Recorded` must be in one of
-/// them, and at least one must be present: a command without one applies to all domains.
+/// For a caller that is limited to domains, each target other than `Recorded` and `Peer` must be in
+/// one of them, and at least one must be present: a command without one applies to all domains.
 #[derive(Debug, Clone, Copy)]
 pub enum Target {
     /// A domain, a service, or a JID in one, such as a room.
@@ -119,6 +119,9 @@ pub enum Target {
     /// An address or a name that the audit log records, and that may be in any domain. It must
     /// never be a password or a message body.
     Recorded(&'static str),
+    /// Like `Recorded`, for a person or a domain. A local username is refused, because it would be
+    /// taken for a domain.
+    Peer(&'static str),
 }
 
 impl Rule {
@@ -253,7 +256,7 @@ impl Rule {
 
     /// Returns whether a caller that is limited to domains can run the command.
     pub fn has_scope(&self) -> bool {
-        let is_scope = |target: &Target| !matches!(target, Target::Recorded(_));
+        let is_scope = |target: &Target| !matches!(target, Target::Recorded(_) | Target::Peer(_));
         self.targets.iter().any(is_scope)
     }
 }

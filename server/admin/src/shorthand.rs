@@ -5,6 +5,7 @@
 //! same command as for the long form.
 
 use serde_json::Value;
+use xmpp_core::BareJid;
 
 use super::commands::shared::args::{self, ONLY_DOMAIN};
 use super::invocation::Invocation;
@@ -57,6 +58,33 @@ impl Admin {
             })?,
         };
         Ok(Some(format!("{name}@{domain}{resource}")))
+    }
+
+    /// Refuses a [`Target::Peer`] that is the username of an account. It reveals the account, so it
+    /// follows the rights check.
+    pub(super) async fn check_peers(
+        &self,
+        caller: &Caller,
+        call: &Invocation,
+    ) -> Result<(), Refusal> {
+        let targets = call.rule.filter(|_| accepts_shorthand(caller));
+        let targets = targets.into_iter().flat_map(|rule| rule.targets);
+        let peers = targets.filter(|target| matches!(target, Target::Peer(_)));
+        let words = peers.flat_map(|target| call.values(target));
+        for word in Vec::from_iter(words.filter(|word| !word.contains(['@', '.', '/']))) {
+            let Ok(Some(jid)) = self.expand_username(caller, &word, None) else {
+                continue;
+            };
+            if let Ok(jid) = BareJid::parse(&jid)
+                && self.node.router.store().account(&jid).await?.is_some()
+            {
+                let why = format!(
+                    "{word} is ambiguous: write {jid} for the account, or \"{word}.\" for a domain"
+                );
+                return Err(Refusal::new(Code::BadAddress, why));
+            }
+        }
+        Ok(())
     }
 
     /// Returns whether the domain was omitted.

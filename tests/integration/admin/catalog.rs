@@ -18,7 +18,8 @@ fn paths(target: &Target) -> Vec<&'static str> {
         Target::Scope(path)
         | Target::Account(path)
         | Target::StanzaSender(path)
-        | Target::Recorded(path) => vec![path],
+        | Target::Recorded(path)
+        | Target::Peer(path) => vec![path],
         Target::AccountParts { username, domain } | Target::Invitee { username, domain } => {
             vec![username, domain]
         }
@@ -86,8 +87,12 @@ fn every_address_is_a_target_and_no_password_is() {
 fn users_get_no_command_of_the_role_admin_or_without_an_account() {
     for rule in commands::rules().filter(|rule| rule.user_rule.is_some()) {
         assert!(rule.role != AdminRole::Admin, "{}", rule.command);
-        let is_account =
-            |target: &Target| !matches!(target, Target::Scope(_) | Target::Recorded(_));
+        let is_account = |target: &Target| {
+            !matches!(
+                target,
+                Target::Scope(_) | Target::Recorded(_) | Target::Peer(_)
+            )
+        };
         assert!(
             rule.user_rule == Some(UserRule::AsClient) || rule.targets.iter().any(is_account),
             "{} has no account to compare with the user's",

@@ -13,7 +13,7 @@ use super::shared::args;
 use super::shared::text::display_fields;
 use crate::rule::Effect::{Change, Read};
 use crate::rule::Rule;
-use crate::rule::Target::{Recorded, Scope};
+use crate::rule::Target::{Peer, Scope};
 use crate::{Admin, Code, Dispatcher, ItemSender, Refusal};
 
 const MAX_LISTED: u32 = 10_000;
@@ -48,8 +48,8 @@ pub enum ReportCommand {
 }
 
 pub(super) const RULES: &[Rule] = &[
-    Rule::manage("report/list", Read, &[Recorded("jid"), Scope("domain")]).on_site(),
-    Rule::manage("report/delete", Change, &[Recorded("jid"), Scope("domain")]).on_site(),
+    Rule::manage("report/list", Read, &[Peer("jid"), Scope("domain")]).on_site(),
+    Rule::manage("report/delete", Change, &[Peer("jid"), Scope("domain")]).on_site(),
 ];
 
 /// An entry of `report list`.

@@ -14,7 +14,7 @@ use super::shared::args;
 use super::shared::text::display_fields;
 use crate::rule::Effect::{Change, Read};
 use crate::rule::Rule;
-use crate::rule::Target::Recorded;
+use crate::rule::Target::Peer;
 use crate::{Admin, Code, Dispatcher, ItemSender, Refusal};
 
 /// The commands of `meerkatctl spam`.
@@ -36,11 +36,11 @@ pub enum SpamCommand {
 }
 
 pub(super) const RULES: &[Rule] = &[
-    Rule::manage("spam/block", Change, &[Recorded("jid")]).on_site(),
-    Rule::manage("spam/unblock", Change, &[Recorded("jid")]).on_site(),
-    Rule::manage("spam/allow", Change, &[Recorded("jid")]).on_site(),
+    Rule::manage("spam/block", Change, &[Peer("jid")]).on_site(),
+    Rule::manage("spam/unblock", Change, &[Peer("jid")]).on_site(),
+    Rule::manage("spam/allow", Change, &[Peer("jid")]).on_site(),
     Rule::manage("spam/list", Read, &[]).on_site(),
-    Rule::manage("spam/check", Read, &[Recorded("jid")]),
+    Rule::manage("spam/check", Read, &[Peer("jid")]),
     Rule::manage("spam/status", Read, &[]).on_site(),
 ];
 

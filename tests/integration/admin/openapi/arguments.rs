@@ -129,7 +129,7 @@ fn structure(argument: &Argument) -> Value {
 /// Returns how the rights check treats an argument, if `target` names it.
 fn scope(target: &Target, name: &str) -> Option<&'static str> {
     let (path, scope) = match *target {
-        Target::Recorded(_) => return None,
+        Target::Recorded(_) | Target::Peer(_) => return None,
         Target::Account(path) | Target::StanzaSender(path) => (path, "account"),
         Target::Scope(path)
         | Target::AccountParts { domain: path, .. }

@@ -64,6 +64,20 @@ def test_other_words_keep_their_meaning(small):
     assert refusal(small, "domain/disable", {"domain": "@HOST@"})[0] == "badAddress"
 
 
+def test_username_is_not_taken_for_a_domain(small):
+    juliet, tybalt = small.account("juliet"), small.account("tybalt")
+    for command, arguments in {
+        "message/removeByAuthor": {"author": tybalt.user, "domain": DOMAIN},
+        "roster/addContact": {"user": juliet.user, "contact": tybalt.user},
+        "muc/banMember": {"room": f"hall@conference.{DOMAIN}", "user": tybalt.user},
+        "spam/block": {"jid": tybalt.user},
+    }.items():
+        code, message = refusal(small, command, arguments)
+        assert code == "badAddress" and f"write {tybalt.jid} for the account" in message, command
+    small.call("roster/addContact", user=juliet.user, contact=f"{tybalt.user}.")
+    assert [contact["jid"] for contact in small.call("roster/listContacts", user=juliet.user)] == [tybalt.user]
+
+
 def test_only_dangerous_and_remote_domains_are_required():
     required = {command for command in OPERATIONS if "domain" in arguments_of(command)["required"]}
     assert {command for command in required if not command.startswith(("domain/", "s2s/"))} == {"account/rebindUsers"}

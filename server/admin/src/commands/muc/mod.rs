@@ -31,7 +31,7 @@ use super::shared::text::display_fields;
 use super::shared::{account_lookup, args};
 use crate::rule::Effect::{Change, Read, ReadPrivate, Send};
 use crate::rule::Rule;
-use crate::rule::Target::{Account, Recorded, Scope};
+use crate::rule::Target::{Account, Peer, Recorded, Scope};
 use crate::{Admin, Code, Dispatcher, ItemSender, Refusal};
 
 /// The commands of `meerkatctl muc`.
@@ -195,39 +195,23 @@ pub(super) const RULES: &[Rule] = &[
         &[
             Scope("room"),
             Account("owner"),
-            Recorded("affiliations.jid"),
-            Recorded("members"),
+            Peer("affiliations.jid"),
+            Peer("members"),
         ],
     )
     .needs_whole_jids()
     .for_own_account(),
-    Rule::manage(
-        "muc/addMembers",
-        Change,
-        &[Scope("room"), Recorded("users")],
-    ),
-    Rule::manage(
-        "muc/removeMembers",
-        Change,
-        &[Scope("room"), Recorded("users")],
-    ),
+    Rule::manage("muc/addMembers", Change, &[Scope("room"), Peer("users")]),
+    Rule::manage("muc/removeMembers", Change, &[Scope("room"), Peer("users")]),
     Rule::manage(
         "muc/transferOwnership",
         Change,
-        &[Scope("room"), Recorded("user")],
+        &[Scope("room"), Peer("user")],
     ),
-    Rule::manage("muc/muteMember", Change, &[Scope("room"), Recorded("user")]),
-    Rule::manage(
-        "muc/unmuteMember",
-        Change,
-        &[Scope("room"), Recorded("user")],
-    ),
-    Rule::manage("muc/banMember", Change, &[Scope("room"), Recorded("user")]),
-    Rule::manage(
-        "muc/unbanMember",
-        Change,
-        &[Scope("room"), Recorded("user")],
-    ),
+    Rule::manage("muc/muteMember", Change, &[Scope("room"), Peer("user")]),
+    Rule::manage("muc/unmuteMember", Change, &[Scope("room"), Peer("user")]),
+    Rule::manage("muc/banMember", Change, &[Scope("room"), Peer("user")]),
+    Rule::manage("muc/unbanMember", Change, &[Scope("room"), Peer("user")]),
     Rule::manage("muc/freezeRoom", Change, &[Scope("room")]),
     Rule::manage("muc/unfreezeRoom", Change, &[Scope("room")]),
     Rule::manage("muc/getRoomModeration", Read, &[Scope("room")]),
@@ -245,7 +229,7 @@ pub(super) const RULES: &[Rule] = &[
     Rule::manage(
         "muc/setUserAffiliation",
         Change,
-        &[Scope("room"), Recorded("user")],
+        &[Scope("room"), Peer("user")],
     )
     .for_user_as_client(),
     Rule::manage(

@@ -25,7 +25,7 @@ use super::shared::room_management::moderation::{self, RestrictUser, RoomUser};
 use super::shared::{account_lookup, args};
 use crate::rule::Effect::{Change, Read, ReadPrivate, Send};
 use crate::rule::Rule;
-use crate::rule::Target::{Account, Recorded, Scope};
+use crate::rule::Target::{Account, Peer, Recorded, Scope};
 use crate::{Admin, Code, Dispatcher, Refusal, Subject};
 
 /// The commands of `meerkatctl muc_light`.
@@ -113,7 +113,7 @@ pub(super) const RULES: &[Rule] = &[
             Scope("mucDomain"),
             Account("owner"),
             Recorded("id"),
-            Recorded("members"),
+            Peer("members"),
         ],
     )
     .for_own_account(),
@@ -126,37 +126,37 @@ pub(super) const RULES: &[Rule] = &[
     Rule::manage(
         "muc_light/addMembers",
         Change,
-        &[Scope("room"), Recorded("users")],
+        &[Scope("room"), Peer("users")],
     ),
     Rule::manage(
         "muc_light/removeMembers",
         Change,
-        &[Scope("room"), Recorded("users")],
+        &[Scope("room"), Peer("users")],
     ),
     Rule::manage(
         "muc_light/transferOwnership",
         Change,
-        &[Scope("room"), Recorded("user")],
+        &[Scope("room"), Peer("user")],
     ),
     Rule::manage(
         "muc_light/muteMember",
         Change,
-        &[Scope("room"), Recorded("user")],
+        &[Scope("room"), Peer("user")],
     ),
     Rule::manage(
         "muc_light/unmuteMember",
         Change,
-        &[Scope("room"), Recorded("user")],
+        &[Scope("room"), Peer("user")],
     ),
     Rule::manage(
         "muc_light/banMember",
         Change,
-        &[Scope("room"), Recorded("user")],
+        &[Scope("room"), Peer("user")],
     ),
     Rule::manage(
         "muc_light/unbanMember",
         Change,
-        &[Scope("room"), Recorded("user")],
+        &[Scope("room"), Peer("user")],
     ),
     Rule::manage("muc_light/freezeRoom", Change, &[Scope("room")]),
     Rule::manage("muc_light/unfreezeRoom", Change, &[Scope("room")]),
@@ -178,12 +178,7 @@ pub(super) const RULES: &[Rule] = &[
     )
     .for_own_account()
     .saves_key_with_message(),
-    Rule::manage(
-        "muc_light/kickUser",
-        Change,
-        &[Scope("room"), Recorded("user")],
-    )
-    .for_user_as_client(),
+    Rule::manage("muc_light/kickUser", Change, &[Scope("room"), Peer("user")]).for_user_as_client(),
     Rule::manage("muc_light/sendSystemMessage", Send, &[Scope("room")]).saves_key_with_message(),
     Rule::manage("muc_light/getRoomMessages", ReadPrivate, &[Scope("room")]).for_user_as_client(),
     Rule::manage("muc_light/listRoomUsers", Read, &[Scope("room")]).for_user_as_client(),

@@ -22,7 +22,7 @@ use super::account::User;
 use super::shared::{account_lookup, args};
 use crate::rule::Effect::{Change, Read};
 use crate::rule::Rule;
-use crate::rule::Target::{self, Recorded};
+use crate::rule::Target::{self, Peer};
 use crate::{Admin, Code, Dispatcher, ItemSender, Refusal, Subject};
 
 /// The commands of `meerkatctl roster`.
@@ -59,38 +59,38 @@ pub(super) const RULES: &[Rule] = &[
     Rule::manage(
         "roster/addContact",
         Change,
-        &[Target::Account("user"), Recorded("contact")],
+        &[Target::Account("user"), Peer("contact")],
     )
     .for_own_account(),
     Rule::manage(
         "roster/deleteContact",
         Change,
-        &[Target::Account("user"), Recorded("contact")],
+        &[Target::Account("user"), Peer("contact")],
     )
     .for_own_account()
     .on_site(),
     Rule::manage(
         "roster/getContact",
         Read,
-        &[Target::Account("user"), Recorded("contact")],
+        &[Target::Account("user"), Peer("contact")],
     )
     .for_own_account(),
     Rule::manage(
         "roster/addContacts",
         Change,
-        &[Target::Account("user"), Recorded("contacts.jid")],
+        &[Target::Account("user"), Peer("contacts.jid")],
     )
     .for_own_account(),
     Rule::manage(
         "roster/deleteContacts",
         Change,
-        &[Target::Account("user"), Recorded("contacts")],
+        &[Target::Account("user"), Peer("contacts")],
     )
     .for_own_account(),
     Rule::manage(
         "roster/subscription",
         Change,
-        &[Target::Account("user"), Recorded("contact")],
+        &[Target::Account("user"), Peer("contact")],
     )
     .for_own_account(),
     Rule::manage(

@@ -23,7 +23,7 @@ use super::shared::args;
 use super::shared::text::one_line;
 use super::stanza;
 use crate::rule::Effect::{Change, ReadPrivate};
-use crate::rule::Target::{Account, Recorded, Scope};
+use crate::rule::Target::{Account, Peer, Recorded, Scope};
 use crate::rule::{Rule, SiteRule, Target};
 use crate::{Admin, Dispatcher, Refusal};
 
@@ -89,7 +89,7 @@ pub(super) const RULES: &[Rule] = &[
     Rule::manage(
         "message/removeByAuthor",
         Change,
-        &[Scope("room"), Scope("domain"), Recorded("author")],
+        &[Scope("room"), Scope("domain"), Peer("author")],
     )
     .stream()
     .ignores_key()
