@@ -78,6 +78,26 @@ def test_export_is_the_operators_and_deletion_ends_everything(server, log_in):
     assert not logs_in(juliet) and not any(visitor.cookies.values())
 
 
+def test_export_omits_a_pubsub_node_that_the_user_has_lost(server, log_in):
+    juliet, romeo = server.account(), server.account()
+    service, node, creator = f"pubsub.{DOMAIN}", unique("diary"), log_in(juliet)
+
+    def affiliate(session, account, affiliation):
+        change = f"<affiliations node='{node}'><affiliation jid='{account.jid}' affiliation='{affiliation}'/></affiliations>"
+        session.set(f"<pubsub xmlns='{PUBSUB}#owner'>{change}</pubsub>", service)
+
+    def export():
+        return str(signed_in(juliet).post("export", password=juliet.password).json)
+
+    creator.set(f"<pubsub xmlns='{PUBSUB}'><create node='{node}'/></pubsub>", service)
+    item = "<item><entry xmlns='urn:example'>Wherefore</entry></item>"
+    creator.set(f"<pubsub xmlns='{PUBSUB}'><publish node='{node}'>{item}</publish></pubsub>", service)
+    assert "Wherefore" in export()
+    affiliate(creator, romeo, "owner")
+    affiliate(log_in(romeo), juliet, "outcast")
+    assert "Wherefore" not in export() and "Wherefore" in server.ctl("account", "exportData", "--user", juliet.jid)
+
+
 def test_name_reaches_the_nickname_and_the_vcards(server, log_in):
     juliet = server.account()
     visitor, phone, stranger = signed_in(juliet), log_in(juliet), log_in(server.account())

@@ -5,7 +5,7 @@
 use std::fmt;
 
 use bytes::Bytes;
-use meerkat_modules::pubsub::node::NodeCursor;
+use meerkat_modules::pubsub::node::{Node, NodeCursor};
 use meerkat_services::access::sign_in;
 use meerkat_services::events::RemovedMessages;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
@@ -282,11 +282,16 @@ impl Export<'_> {
         self.begin("pubsubNodes").await?;
         let mut nodes = NodeCursor::of(store, filter);
         while let Some(node) = nodes.next().await? {
-            self.put("pubsubNodes", json!(describe(&node))).await?;
+            if self.may_export(&node) {
+                self.put("pubsubNodes", json!(describe(&node))).await?;
+            }
         }
         self.begin("pubsubItems").await?;
         let mut nodes = NodeCursor::of(store, filter);
         while let Some(node) = nodes.next().await? {
+            if !self.may_export(&node) {
+                continue;
+            }
             send_items(self.admin, &node, &mut self.items, |entry| ExportItem {
                 part: "pubsubItems".to_owned(),
                 value: Some(json!(entry)),
@@ -294,6 +299,12 @@ impl Export<'_> {
             .await?;
         }
         Ok(())
+    }
+
+    /// A user who has lost a node that it created may no longer read it.
+    fn may_export(&self, node: &Node) -> bool {
+        let is_owner = || node.owners().any(|owner| *owner == self.account.jid);
+        self.admin.user.is_none() || node.is_personal() || is_owner()
     }
 
     fn message(&self, message: StoredMessage) -> Value {

@@ -126,6 +126,10 @@ impl<'a> Archive<'a> {
             self.held_since(sender.as_ref()).await?,
             self.held_since(other.as_ref().map(|_| &self.jid)).await?,
         );
+        // A report can name any room, and an `id` attribute or another server's stanza ID may be
+        // easy to guess.
+        let is_untrusted = self.is_room && self.admin.is_on_site;
+        let ids = self.admin.node.router.stanza_ids();
         for source in &sources {
             let since = if source.number == self.number {
                 sender_since
@@ -137,12 +141,12 @@ impl<'a> Archive<'a> {
                 sender
                     .as_ref()
                     .is_none_or(|one| entry.author.bare_str() == one.as_str())
-                    && (entry.time >= since || source.router.stanza_ids().is_imported(entry.id))
+                    && (entry.time >= since || ids.is_imported(entry.id))
             };
             let found = match source.position_of(id).await? {
+                Some(position) if is_untrusted && ids.is_imported(position) => None,
                 Some(position) => source.at(position).await?.filter(is_selected),
-                // A report can name any room, and an `id` attribute may be easy to guess.
-                None if self.is_room && self.admin.is_on_site => None,
+                None if is_untrusted => None,
                 None => self.find_by_sender_id(source, id, &is_selected).await?,
             };
             if let Some(found) = found {

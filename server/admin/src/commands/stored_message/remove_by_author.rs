@@ -165,7 +165,9 @@ impl Removal<'_, '_> {
             self.in_source(archive, source).await?;
         }
         self.archives += 1;
-        if self.messages > before || self.archives.is_multiple_of(REPORT_INTERVAL) {
+        // The position of an archive would show with whom the author has chatted.
+        let has_news = self.messages > before && !self.admin.is_on_site;
+        if has_news || self.archives.is_multiple_of(REPORT_INTERVAL) {
             self.report(Some(&archive.jid)).await?;
         }
         Ok(())
