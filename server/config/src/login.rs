@@ -52,7 +52,10 @@ impl Config {
 
     /// Whether `admin.site` can take effect: it needs its path, and the account page's sign-in.
     pub fn supports_admin_site(&self) -> bool {
-        self.has_account_page() && self.is_page_path_free("admin")
+        let mut former_uploads = self.modules.upload.former_paths.iter();
+        self.has_account_page()
+            && self.is_page_path_free("admin")
+            && former_uploads.all(|path| !path.begins_with("admin"))
     }
 
     /// Whether the account may use `/admin/`.
@@ -77,7 +80,7 @@ impl Config {
     fn is_page_path_free(&self, page: &str) -> bool {
         let on = &self.modules;
         let mut paths = on.websocket.extra_paths.iter().chain(&on.bosh.extra_paths);
-        paths.all(|it| it.as_str().split('/').nth(1) != Some(page))
+        paths.all(|path| !path.begins_with(page))
     }
 
     /// Whether this backend is the default or is configured for any domain.

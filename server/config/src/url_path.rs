@@ -18,6 +18,11 @@ impl UrlPath {
         path.strip_prefix(&self.0)?.strip_prefix('/')
     }
 
+    /// Returns whether this is the path's first segment.
+    pub(crate) fn begins_with(&self, segment: &str) -> bool {
+        self.0.split('/').nth(1) == Some(segment)
+    }
+
     pub(crate) fn list(paths: &[&str]) -> Vec<UrlPath> {
         paths.iter().map(|path| UrlPath(path.to_string())).collect()
     }

@@ -32,7 +32,7 @@ enum Gap {
     NoMechanism(String),
     #[error(
         "admin.site: it has no effect without `modules.devices.account_page`, or if an entry of \
-         `extra_paths` is below /account or /admin"
+         `extra_paths` or `former_paths` takes its path or that of the account page"
     )]
     NoAdminSite,
     #[error("{listeners}: there is no listener for {}; add one, or disable what you do not need", .services.join(", "))]
