@@ -308,7 +308,7 @@ impl Access {
 }
 
 /// Runs an event in its own task, so that a caller that disconnects does not leave it half applied.
-async fn uninterrupted<T: Send + 'static>(
+pub(crate) async fn uninterrupted<T: Send + 'static>(
     event: impl Future<Output = Result<T, AccountError>> + Send + 'static,
 ) -> Result<T, AccountError> {
     let stopped = |_| Err(AccountError::Store(StoreError::server_stopped()));

@@ -9,14 +9,13 @@ use std::sync::{Arc, OnceLock, Weak};
 
 use arc_swap::ArcSwap;
 use meerkat_base::future::Fut;
-use meerkat_base::task::Task;
 use meerkat_config::{AuthBackend, Config};
 use meerkat_router::Router;
 use meerkat_storage::StoreError;
 use xmpp_core::{BareJid, ns};
 
-use crate::access::Access;
 use crate::access::sign_in::{BrowserSession, SignInError};
+use crate::access::{Access, uninterrupted};
 use crate::accounts::{AccountError, AccountManager};
 use crate::display_name::{self, DisplayName, DisplayNameError};
 use crate::groups::Groups;
@@ -133,7 +132,8 @@ impl SelfService {
     pub async fn set_name(&self, jid: &BareJid, name: &str) -> Result<(), SelfServiceError> {
         require(self.allowed(jid)?.name)?;
         let (router, jid, name) = (self.router()?, jid.clone(), DisplayName::new(name)?);
-        uninterrupted(async move { Ok(display_name::write(&router, &jid, &name).await?) }).await
+        let write = async move { Ok(display_name::write(&router, &jid, &name).await) };
+        Ok(uninterrupted(write).await??)
     }
 
     /// Fails with [`SignInError::Wrong`] unless this is the account's password.
@@ -170,7 +170,7 @@ impl SelfService {
     pub async fn delete(&self, jid: &BareJid) -> Result<(), SelfServiceError> {
         require(self.allowed(jid)?.delete)?;
         let (directory, jid) = (self.directory.clone(), jid.clone());
-        uninterrupted(async move { Ok(directory.remove(&jid).await?) }).await
+        Ok(uninterrupted(async move { directory.remove(&jid).await }).await?)
     }
 
     fn router(&self) -> Result<Arc<Router>, SelfServiceError> {
@@ -180,14 +180,6 @@ impl SelfService {
 
 fn require(is_allowed: bool) -> Result<(), SelfServiceError> {
     is_allowed.ok_or(SelfServiceError::NotAllowed)
-}
-
-/// Runs a change in its own task, so that a browser that disconnects does not leave it half done.
-async fn uninterrupted(
-    change: impl Future<Output = Result<(), SelfServiceError>> + Send + 'static,
-) -> Result<(), SelfServiceError> {
-    let task = Task::isolated("self-service").spawn(change);
-    task.await.unwrap_or_else(|_| Err(stopped()))
 }
 
 fn stopped() -> SelfServiceError {

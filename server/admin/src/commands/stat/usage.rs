@@ -4,6 +4,7 @@
 use std::time::Duration;
 
 use meerkat_backends::maintenance::backup::daily::DailyBackups;
+use meerkat_base::size;
 use meerkat_base::time::{DAY, Millis};
 use meerkat_storage::Account;
 use serde::{Deserialize, Serialize};
@@ -130,23 +131,26 @@ async fn count_active(
 }
 
 fn describe(usage: &ServerUsage) -> String {
-    let size = |bytes: u64| format!("{:.1} MiB", bytes as f64 / f64::from(1 << 20));
-    let of = |total: Option<u64>| total.map_or_default(|total| format!(" of {}", size(total)));
+    let of =
+        |total: Option<u64>| total.map_or_default(|total| format!(" of {}", size::format(total)));
     let ActiveUsers { day, week, month } = usage.active_users;
     let files = counted(usage.upload_files, "file");
-    let (uploads, limit) = (size(usage.upload_bytes), of(usage.upload_limit_bytes));
+    let (uploads, limit) = (
+        size::format(usage.upload_bytes),
+        of(usage.upload_limit_bytes),
+    );
     let mut lines = vec![
         format!("accounts  {}", usage.accounts),
         format!("active    {day} in a day, {week} in 7 days, {month} in 30 days"),
         format!("uploads   {uploads}{limit}, {files}"),
     ];
     if let Some(bytes) = usage.database_bytes {
-        lines.push(format!("database  {}", size(bytes)));
+        lines.push(format!("database  {}", size::format(bytes)));
     }
     if let Some(free) = usage.disk_free_bytes {
         lines.push(format!(
             "disk      {}{} free",
-            size(free),
+            size::format(free),
             of(usage.disk_bytes)
         ));
     }
