@@ -128,8 +128,9 @@ export function ban(user, { reason, fields = [], afterwards } = {}) {
     title: t("Ban account"),
     description: t("{name} is disconnected and can no longer log in. You can lift the ban later.", { name }),
     fields: [
-      ...fields,
+      // The first field gets the focus, and a space in a typed reason must not select a checkbox.
       textField("reason", t("Reason"), { value: reason }),
+      ...fields,
       selectField("seconds", t("Duration"), [["0", t("Until lifted")], ...durations]),
     ],
     submit: t("Ban account"),
