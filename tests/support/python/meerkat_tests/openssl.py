@@ -4,7 +4,8 @@ import subprocess
 
 def self_sign(names, certificate, key):
     """Writes a new key and a certificate, which can also serve as a CA."""
-    _request(names, certificate, key)
+    # Python refuses a CA without a key usage.
+    _request(names, certificate, key, "-addext", "keyUsage=digitalSignature,keyCertSign")
 
 
 def issue(names, certificate, key, ca, ca_key):
