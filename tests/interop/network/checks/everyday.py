@@ -102,11 +102,12 @@ async def run_commands(family):
         assert keys.items() <= written[table].items(), f"setup has not written {keys}"
     await family.machine.ctl("account unbanUser --user tybalt")
     output = ""
-    for section in ("Invite someone", "Reset a password", "Ban a spammer", "Check the server", "Turn it on"):
+    for section in ("Invite someone", "Reset a password", "Correct a name", "Ban a spammer", "Check the server", "Turn it on"):
         for line in guide.take(section, "sh")[0].script.replace("example.com", "DOMAIN").splitlines():
             output += await family.machine.ctl(" ".join(shlex.split(line)[1:]))
     guide.assert_covered()
     assert output.count(f"https://{family.domain}/invite/#") >= 3, output
+    assert "Jule" in await family.machine.ctl("vcard getVcard --user juliet")
     await family.assert_refused("juliet", PASSWORDS["juliet"])
     await family.assert_refused("tybalt", PASSWORDS["tybalt"])
 
