@@ -90,7 +90,7 @@ pub(super) fn note_hosts_without_logins(hosts: &[Host<'_>], draft: &mut Draft) {
     }
 }
 
-/// Prosody requires encryption by default, so without STARTTLS these ports served nobody.
+/// Prosody requires encryption by default, so without STARTTLS no client could use these ports.
 pub(super) fn note_hosts_without_tls(hosts: &[Host<'_>], draft: &mut Draft) {
     for host in hosts.iter().filter(|host| !host.has("tls")) {
         let is_required = |option: &Node| option.scalar() != Some("false");

@@ -54,7 +54,7 @@ pub fn with_http_url(text: &str, url: &str) -> String {
     with_checksum(&others.replacen("[general]\n", &general, 1))
 }
 
-/// What setup has decided, apart from the options and the HTTP listeners.
+/// The decisions of setup, apart from the options and the HTTP listeners.
 pub(super) struct Choices<'a> {
     pub admin: &'a BareJid,
     /// In ASCII; `None` if it equals the domain.

@@ -1,4 +1,4 @@
-//! What setup knows about the machine and its server, and which ports that server can have.
+//! The state of the machine and its server, and the ports that this server can use.
 
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, TcpListener, UdpSocket};

@@ -12,7 +12,7 @@ pub enum WebServer {
     Caddy,
 }
 
-/// What a web server must forward.
+/// The requests that a web server must forward.
 pub struct Forwarding {
     host: String,
     pub upstream: SocketAddr,
