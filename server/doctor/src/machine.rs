@@ -5,6 +5,7 @@ use std::io::ErrorKind;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
+use meerkat_base::disk_space::DiskSpace;
 use meerkat_base::finding::{Finding, Level};
 use meerkat_base::memory_pressure::OverloadStage;
 use meerkat_base::path_status::may_exist;
@@ -154,8 +155,8 @@ fn nearest_existing(path: &Path) -> &Path {
 }
 
 fn free_space(data_dir: &Path, folder: &Path) -> Finding {
-    let about = match rustix::fs::statvfs(folder) {
-        Ok(about) => about,
+    let disk = match DiskSpace::of(folder) {
+        Ok(disk) => disk,
         Err(error) => {
             return Finding::warning(
                 "disk",
@@ -164,11 +165,8 @@ fn free_space(data_dir: &Path, folder: &Path) -> Finding {
             );
         }
     };
-    let free = about.f_bavail * about.f_frsize;
-    let all = about.f_blocks * about.f_frsize;
-    // Some file systems allocate inodes on demand, and report a total of zero.
-    let inodes = about.f_favail;
-    let all_inodes = about.f_files;
+    let (free, all) = (disk.free_bytes, disk.total_bytes);
+    let (inodes, all_inodes) = (disk.free_inodes, disk.total_inodes);
     let percent = |part: u64, of: u64| (part * 100).checked_div(of).unwrap_or(100);
     let seen = format!(
         "{}: {} MiB free ({} %){}",

@@ -3,6 +3,7 @@
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
+use meerkat_base::disk_space::DiskSpace;
 use meerkat_config::{Config, MainStore};
 
 use super::{Machine, Options};
@@ -55,8 +56,8 @@ fn upload_total(free_bytes: u64) -> u64 {
 
 /// The directory need not exist yet.
 fn free_bytes(directory: &Path) -> Option<u64> {
-    let disk = (directory.ancestors()).find_map(|path| rustix::fs::statvfs(path).ok())?;
-    (disk.f_blocks != 0).then(|| disk.f_bavail.saturating_mul(disk.f_frsize))
+    let disk = (directory.ancestors()).find_map(|path| DiskSpace::of(path).ok())?;
+    (disk.total_bytes != 0).then_some(disk.free_bytes)
 }
 
 fn backup_directory(data_dir: &Path, has_unit: bool) -> PathBuf {

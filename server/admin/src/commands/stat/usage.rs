@@ -4,6 +4,7 @@
 use std::time::Duration;
 
 use meerkat_backends::maintenance::backup::daily::DailyBackups;
+use meerkat_base::disk_space::DiskSpace;
 use meerkat_base::size;
 use meerkat_base::time::{DAY, Millis};
 use meerkat_storage::Account;
@@ -74,15 +75,15 @@ pub(super) async fn measure(admin: &Admin) -> Result<ServerUsage, Refusal> {
     }
     let uploads = store.file_usage(None).await?;
     let backend = meerkat_backends::backend(&config, &node.data_dir);
-    let disk = rustix::fs::statvfs(node.data_dir.as_path()).ok();
+    let disk = DiskSpace::of(&node.data_dir).ok();
     let mut usage = ServerUsage {
         accounts,
         active_users: active,
         upload_files: uploads.count,
         upload_bytes: uploads.bytes,
         upload_limit_bytes: config.modules.upload.total_bytes.at_most(),
-        disk_free_bytes: disk.as_ref().map(|disk| disk.f_bavail * disk.f_frsize),
-        disk_bytes: disk.map(|disk| disk.f_blocks * disk.f_frsize),
+        disk_free_bytes: disk.map(|disk| disk.free_bytes),
+        disk_bytes: disk.map(|disk| disk.total_bytes),
         database_bytes: backend.size_bytes().await?,
         last_backup: last_backup(admin).await?.map(format_utc),
         message: String::new(),

@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use meerkat_base::disk_space::DiskSpace;
 use meerkat_storage::{BlobKind, BlobLocation, disk};
 use xmpp_core::date::format_utc;
 
@@ -169,8 +170,8 @@ fn delete_surplus(run: &DailyRun<'_>) -> Result<(), CopyError> {
 }
 
 fn require_space(directory: &Path, needed: u64) -> Result<(), BackupError> {
-    let disk = rustix::fs::statvfs(directory).map_err(|error| at(directory)(error.into()))?;
-    let (free, all) = (disk.f_bavail * disk.f_frsize, disk.f_blocks * disk.f_frsize);
+    let disk = DiskSpace::of(directory).map_err(at(directory))?;
+    let (free, all) = (disk.free_bytes, disk.total_bytes);
     let reserve = (all / 100 * RESERVE_PERCENT).min(RESERVE_MAX_BYTES);
     // Some network file systems report no size.
     if all == 0 || needed.saturating_add(reserve) <= free {

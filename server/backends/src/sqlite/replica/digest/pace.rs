@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
+use meerkat_base::disk_space::DiskSpace;
 use meerkat_storage::comparison::ScanSpeed;
 use parking_lot::Mutex;
 
@@ -99,8 +100,7 @@ impl Pace {
 
     /// The checkpoint may need as much free space as the WAL has.
     fn wal_limit(&self) -> u64 {
-        let disk = rustix::fs::statvfs(self.database.as_path());
-        let free = disk.map_or(u64::MAX, |disk| disk.f_bavail.saturating_mul(disk.f_frsize));
+        let free = DiskSpace::of(&self.database).map_or(u64::MAX, |disk| disk.free_bytes);
         let allowed = self.file_bytes("").max(MAX_WAL_BYTES);
         allowed.min(free)
     }
