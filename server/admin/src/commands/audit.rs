@@ -23,6 +23,14 @@ const BATCH: usize = 500;
 #[serde(rename_all = "camelCase")]
 pub enum AuditCommand {
     /// List the records of the audit log, newest first
+    ///
+    /// A record has the time, the node, the caller and its IP address, the command, the first 16
+    /// addresses among its arguments, and the outcome.
+    ///
+    /// Records are stored in the background, so the last ones before a crash, and all but 10,000
+    /// during a database outage, are only in the server's log. So are the commands that send
+    /// messages or presence. An IQ request or a subscription change is stored with its recipient,
+    /// type and namespace.
     List {
         /// The maximum number of records
         #[arg(long, default_value_t = 100, value_parser = clap::value_parser!(u32).range(1..))]

@@ -31,12 +31,24 @@ const BODY_CHARS: RangeInclusive<usize> = 1..=16_000;
 #[command(rename_all = "camelCase")]
 pub enum BroadcastCommand {
     /// Start sending a message to all accounts of a domain, including those that are offline
+    ///
+    /// The name can have 250 characters, the subject 1,024 and the body 16,000. A domain can have
+    /// one running broadcast. A node sends 16 at once, and further ones wait.
     StartBroadcast(StartBroadcast),
     /// Show a broadcast and its progress
+    ///
+    /// `executionState` is RUNNING, FINISHED, ABORT_ADMIN after `abortBroadcast`, or ABORT_ERROR if
+    /// the sender was deleted or no message could be saved for ten minutes. A running broadcast
+    /// pauses while its domain is disabled or the database is unavailable.
+    ///
+    /// Accounts that are deleted before their turn are skipped, so `recipientsProcessed` can end
+    /// below `recipientCount`.
     GetBroadcast(BroadcastId),
     /// List the broadcasts of a domain, newest first
     GetBroadcasts(GetBroadcasts),
     /// Stop a running broadcast
+    ///
+    /// The current batch, which has the messages of one second, is still sent.
     AbortBroadcast(BroadcastId),
     /// Delete the records of some broadcasts; running and unknown ones are skipped
     DeleteInactiveBroadcastsByIds(BroadcastIds),

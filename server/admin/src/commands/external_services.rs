@@ -25,6 +25,9 @@ const EXTERNAL_SERVICES: &str = "urn:xmpp:extdisco:2";
 #[command(rename_all = "camelCase")]
 pub enum ExternalServicesCommand {
     /// List the STUN and TURN servers, with new temporary credentials
+    ///
+    /// The username is the expiry time, followed by a random text where MongooseIM has the domain.
+    /// On the built-in TURN server, each result has its own quota, and no ban ends it.
     GetServices(GetServices),
 }
 

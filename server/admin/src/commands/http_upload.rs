@@ -21,6 +21,14 @@ pub const MAX_TIMEOUT_SECONDS: u32 = 7 * 86_400;
 #[command(rename_all = "camelCase")]
 pub enum HttpUploadCommand {
     /// Reserve a slot for a file of the domain, and print its upload and download URLs
+    ///
+    /// Send the file to `putUrl` with PUT and the listed `headers` within the timeout, which is at
+    /// most a week. Anyone who knows `getUrl` can then download it. The size limit and the expiry
+    /// of modules.upload apply. Instead of a user's quota, a domain can reserve 1,000,000 slots a
+    /// day.
+    ///
+    /// `upload list` shows the domain as the file's user, and `domain remove` deletes the file. An
+    /// invalid `contentType` is treated as omitted, and a `filename` with a slash is an error.
     GetUrl(GetUrl),
 }
 

@@ -43,10 +43,20 @@ pub enum LastCommand {
     /// Set the time and status text of an account's last logout
     SetLast(SetLast),
     /// Count the accounts of a domain whose last logout is after a time
+    ///
+    /// An account that has been online without interruption since before that time is not counted.
     CountActiveUsers(CountActiveUsers),
     /// List the accounts that have been inactive since a time, sorted by domain and JID
+    ///
+    /// An account is listed if its last logout is before the time. One without a recorded logout is
+    /// listed only if it was created before the time, and none of its devices has logged in since;
+    /// MongooseIM always lists it. Accounts in general.admins, and those with a session on any
+    /// node, are never listed.
     ListOldUsers(ListOldUsers),
     /// Delete the accounts that listOldUsers lists, with all their data
+    ///
+    /// Each account is checked again immediately before it is deleted, and is then printed. The
+    /// command stops if its node has no quorum. If it is interrupted, repeat it.
     RemoveOldUsers(RemoveOldUsers),
 }
 

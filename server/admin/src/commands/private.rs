@@ -17,6 +17,11 @@ pub enum PrivateCommand {
     /// Print an element of an account's private storage; it is empty if none is stored
     GetPrivate(GetPrivate),
     /// Store an element in an account's private storage
+    ///
+    /// The limits limits.private_bytes and limits.private_elements apply. If PEP is enabled, the
+    /// element of `storage:bookmarks` is converted to and from PEP Native Bookmarks (XEP-0402).
+    /// Elements with the same namespace and different names are separate, whereas MongooseIM keeps
+    /// one for each namespace.
     SetPrivate(SetPrivate),
 }
 

@@ -25,8 +25,17 @@ const HOUR: Millis = 3_600_000;
 #[serde(rename_all = "camelCase")]
 pub enum TokenCommand {
     /// Create a token for the HTTP API. It is shown only once
+    ///
+    /// The database has only the token's hash. Creating a token also deletes the expired ones. An
+    /// empty list of domains is an error.
+    ///
+    /// Removing or adding a domain takes it out of every token within five seconds, and deletes a
+    /// token that has no other domain, so a token never applies to a later domain with the same
+    /// name. Disabling a domain does not change its tokens.
     Create(CreateToken),
     /// List the tokens, without their secrets
+    ///
+    /// Nodes store the time of a token's last command once a minute, and when they stop.
     List {},
     /// Revoke a token. Other nodes may accept it for five more seconds
     Revoke {

@@ -28,12 +28,34 @@ const PAGE: usize = 500;
 #[command(rename_all = "camelCase")]
 pub enum InboxCommand {
     /// List an account's chats and groups, newest first, with unread counts and last messages
+    ///
+    /// The list has the newest 5,000 chats and up to 5,000 rooms. It omits the bin, blocked JIDs,
+    /// rooms of other servers and private messages in rooms. A MUC room is listed only for its
+    /// owners, admins, members and registered users. A change of the account's own MUC Light
+    /// membership is a message from the room with an empty body, which is unread unless the account
+    /// made the change.
+    ///
+    /// A page of up to 200 conversations reads little beyond their unread messages. Other calls
+    /// first summarize the account's archive. After a million stanzas, such a call fails with the
+    /// status 503, and the next one continues.
     ListConversations(ListConversations),
     /// Count an account's unread messages
     CountUnread(CountUnread),
     /// Mark a conversation as read, also on the account's clients
+    ///
+    /// An `id` in `upTo` must be among the latest 1,000 messages. An older `upTo` changes nothing,
+    /// so a retry is safe. Clients are notified through XEP-0490, unless PEP is disabled, and
+    /// through MongooseIM's inbox protocol. The other party gets no read receipt.
+    ///
+    /// The command counts towards the account's modules.pubsub.publishes_per_second, by default 500
+    /// calls in 25 seconds. Beyond that, it stores the mark and fails with the status 503. Repeat
+    /// it later to notify the clients.
     MarkAsRead(MarkAsRead),
     /// Delete the conversations in an account's bin, and print their number
+    ///
+    /// The messages stay in the MAM archive, and a new message brings its conversation back. Bins
+    /// are not emptied automatically. Unlike in MongooseIM's asynchronous inbox backend, leaving a
+    /// MUC Light room does not move it to the bin.
     FlushUserBin(FlushUserBin),
     /// Delete the conversations in all bins of a domain, and print their number
     FlushDomainBin(FlushDomainBin),

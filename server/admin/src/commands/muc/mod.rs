@@ -40,6 +40,9 @@ use crate::{Admin, Code, Dispatcher, ItemSender, Refusal};
 #[command(rename_all = "camelCase")]
 pub enum MucCommand {
     /// Create a persistent room
+    ///
+    /// If a member's JID is invalid, no room is created. modules.muc.rooms_per_day does not limit
+    /// this command.
     CreateInstantRoom(create::CreateRoom),
     /// Destroy a room and its archive, and notify its occupants
     DeleteRoom {
@@ -53,8 +56,14 @@ pub enum MucCommand {
         release: bool,
     },
     /// List rooms, including hidden ones, with the cluster node that owns each
+    ///
+    /// The time for a page with `after` does not depend on the number of rooms. `filter` reads
+    /// rooms until the page is full. `from` queries each room of the page that is in use or
+    /// temporary, and in a cluster loads every room of the page.
     ListRooms(list::ListRooms),
     /// Count the rooms of a MUC service, including hidden ones
+    ///
+    /// The command reads every room.
     CountRooms {
         /// The MUC service, such as conference.example.com
         #[arg(long, value_name = "DOMAIN")]
@@ -82,20 +91,43 @@ pub enum MucCommand {
         affiliation: Affiliation,
     },
     /// Add members, and print the result for each. Exit code: 1 if any failed
+    ///
+    /// Only the affiliations change. To notify a new member, use `muc inviteUser`.
+    ///
+    /// A failed item does not stop the others, and the HTTP status is still 200, so check the
+    /// `code` of each result. In a cluster, the command needs a finished upgrade.
     AddMembers(MemberBatch),
     /// Remove members, and print the result for each. Exit code: 1 if any failed
+    ///
+    /// An owner cannot be removed. A removed member can stay in a room that is not members-only.
+    ///
+    /// A failed item does not stop the others, and the HTTP status is still 200, so check the
+    /// `code` of each result. In a cluster, the command needs a finished upgrade.
     RemoveMembers(MemberBatch),
     /// Hand a room over to a member, who becomes its only owner
     TransferOwnership(RoomUser),
     /// Stop a user from posting to a room, even after leaving and returning
+    ///
+    /// A mute also stops private messages, reactions, corrections, retractions and subjects, which
+    /// get the error `forbidden`. Read markers, receipts, chat states, invitations and status texts
+    /// still pass. A new mute replaces the earlier one, and causes no notification or event. A room
+    /// has at most 1,000 mutes, and a reason at most 256 bytes. The user's role does not change,
+    /// and `sendMessageToRoom` obeys a mute only with `asUser`.
     MuteMember(RestrictUser),
     /// Lift a user's mute
     UnmuteMember(RoomUser),
     /// Remove a user from a room, and keep the user out
+    ///
+    /// The user becomes an outcast, so the room's admins can lift the ban. An owner cannot be
+    /// banned. If the room is idle when the ban ends, the event follows at its next use.
     BanMember(RestrictUser),
     /// Lift a user's ban from a room, without restoring the membership
     UnbanMember(RoomUser),
     /// Let only a room's owners and admins post
+    ///
+    /// Only an admin command can destroy a frozen room. It keeps its archive even without members
+    /// or occupants, and single messages can still be removed. Freezing causes no notification or
+    /// event.
     FreezeRoom(Room),
     /// Let the members of a frozen room post again
     UnfreezeRoom(Room),
@@ -176,6 +208,8 @@ pub enum MucCommand {
     /// Make a session leave a room
     ExitRoom(occupant::ExitRoom),
     /// Print the newest messages of a room's archive
+    ///
+    /// Page through the archive as with `stanza getLastMessages`.
     GetRoomMessages {
         #[command(flatten)]
         room: Room,
@@ -185,6 +219,14 @@ pub enum MucCommand {
     /// Print the fields of a room's configuration
     GetRoomConfig(Room),
     /// Change fields of a room's configuration
+    ///
+    /// In `config`, an unsupported value is not an error, because backends send complete
+    /// configurations. The result has the values that are in effect, and lists the keys that had no
+    /// effect in `ignored`.
+    ///
+    /// Setting `password` protects the room, and a false `passwordProtected` deletes the password.
+    /// A false `membersByDefault` makes the room moderated, unless `moderated` is false. A true
+    /// `moderated` alone has no effect, as in a default MongooseIM room.
     ChangeRoomConfiguration(config::ChangeConfig),
 }
 

@@ -34,30 +34,57 @@ use crate::{Admin, Code, Dispatcher, Refusal, Subject};
 #[command(rename_all = "camelCase")]
 pub enum MucLightCommand {
     /// Create a room with its owner and members
+    ///
+    /// The result has an entry for each member, as that of `addMembers` does. If a member's JID is
+    /// invalid, no room is created. modules.muc.rooms_per_day does not limit this command.
     CreateRoom(room::CreateRoom),
     /// Change a room's name, subject or other fields on behalf of a member
     ChangeRoomConfiguration(room::ChangeConfig),
     /// Set fields of a room, including custom ones such as orderId
+    ///
+    /// A room has at most 32 custom fields, of 4,096 bytes each. Members can read them, and
+    /// `getRoomConfig` lists them in `options`. To let clients set a field, list it in
+    /// modules.muc_light.config_fields.
     SetRoomFields(room::SetFields),
     /// Delete a room and its archive, and notify its members
     DeleteRoom(LightRoom),
     /// Print a room's configuration and members
     GetRoomConfig(LightRoom),
     /// Add members, and print the result for each. Exit code: 1 if any failed
+    ///
+    /// A failed item does not stop the others, and the HTTP status is still 200, so check the
+    /// `code` of each result. In a cluster, the command needs a finished upgrade.
     AddMembers(MemberBatch),
     /// Remove members, and print the result for each. Exit code: 1 if any failed
+    ///
+    /// An owner cannot be removed. Use `transferOwnership` first.
+    ///
+    /// A failed item does not stop the others, and the HTTP status is still 200, so check the
+    /// `code` of each result. In a cluster, the command needs a finished upgrade.
     RemoveMembers(MemberBatch),
     /// Hand a room over to a member, who becomes its only owner
     TransferOwnership(RoomUser),
     /// Stop a user from posting to a room, even after leaving and returning
+    ///
+    /// A mute also stops private messages, reactions, corrections, retractions and subjects, which
+    /// get the error `forbidden`. Read markers, receipts, chat states, invitations and status texts
+    /// still pass. A new mute replaces the earlier one, and causes no notification or event. A room
+    /// has at most 1,000 mutes, and a reason at most 256 bytes.
     MuteMember(RestrictUser),
     /// Lift a user's mute
     UnmuteMember(RoomUser),
     /// Remove a user from a room, and keep the user out
+    ///
+    /// After the ban ends, add the user again. An owner cannot be banned. A room has at most 1,000
+    /// bans.
     BanMember(RestrictUser),
     /// Lift a user's ban from a room, without restoring the membership
     UnbanMember(RoomUser),
     /// Let only a room's owner post
+    ///
+    /// Only an admin command can destroy a frozen room. It keeps its archive even without members
+    /// or occupants, and single messages can still be removed. Freezing causes no notification or
+    /// event.
     FreezeRoom(LightRoom),
     /// Let the members of a frozen room post again
     UnfreezeRoom(LightRoom),
@@ -78,6 +105,8 @@ pub enum MucLightCommand {
         content: ContentArgs,
     },
     /// Print the newest messages of a room's archive
+    ///
+    /// Page through the archive as with `stanza getLastMessages`.
     GetRoomMessages {
         #[command(flatten)]
         room: LightRoom,
@@ -89,6 +118,9 @@ pub enum MucLightCommand {
     /// List the rooms of which an account is a member
     ListUserRooms(LightUser),
     /// List the rooms of a MUC Light service
+    ///
+    /// The time for a page does not depend on the number of rooms, except that `filter` reads rooms
+    /// until the page is full.
     ListRooms {
         #[command(flatten)]
         #[serde(flatten)]

@@ -40,8 +40,15 @@ pub enum OfflineCommand {
     /// Delete an account's offline messages; its MAM archive keeps them
     DeleteMessages(User),
     /// Delete the offline messages of a domain that are past their expiry time or retention period
+    ///
+    /// The retention period is modules.offline.retention_days, and a sender sets an expiry time
+    /// with Message Expiration (XEP-0023). Only this command evaluates that time, so an expired
+    /// message that is still queued is delivered. The MAM archive keeps the messages, and their
+    /// senders are not notified.
     DeleteExpiredMessages(DomainArgs),
     /// Delete the offline messages of a domain that are older than a number of days
+    ///
+    /// The MAM archive keeps the messages, and their senders are not notified.
     DeleteOldMessages(DeleteOldMessages),
 }
 

@@ -35,14 +35,67 @@ use crate::{Admin, Code, Dispatcher, Refusal, RefusalReason, SecretField, Subjec
 #[command(rename_all = "camelCase")]
 pub enum StanzaCommand {
     /// Send a message to an account or a room
+    ///
+    /// The message is archived, copied to the sender's clients and queued for an offline recipient,
+    /// like one from a client. The command returns once it is saved. The result has its `id`, and
+    /// its `stanzaId` in the room's or the sender's archive. A retry with the same idempotency key
+    /// returns the `stanzaId` only while the archive has the message.
+    ///
+    /// In a MUC Light room, the sender must be a member. In a MUC room, it must be the full JID of
+    /// a session in the room, or the bare JID of an account in general.admins, whose message then
+    /// comes from the room itself.
+    ///
+    /// With `bounce`, the result names a rejection in `rejected`, and only a sender with a full JID
+    /// receives the error. A full offline queue, an oversized stanza and an unavailable store fail
+    /// the command even then. The sender's archive keeps a rejected message, unless the request has
+    /// an idempotency key.
+    ///
+    /// A single attachment without a body is sent as XEP-0066 and XEP-0385, and other attachments
+    /// as XEP-0447. A reply is XEP-0461 without a quotation, a mention XEP-0372, and data XEP-0335.
+    /// All recipients see the JID of a mention, so use room/nick in a room that hides real JIDs.
+    /// Data can have 32 levels and numbers of 64 bits, and alone it causes no push notification.
     SendMessage(SendMessage),
     /// Send a headline, which only the recipient's online clients receive
     SendMessageHeadLine(SendHeadline),
     /// Send a raw stanza, and print the response if it is an IQ request
+    ///
+    /// An IQ to the sender's own account or to a service runs with that account's rights, so it can
+    /// publish a PEP item or create a room. Requests that need a session, such as enabling carbons,
+    /// are rejected. The response is returned in `answer`.
+    ///
+    /// A message without an `id` gets one, and with `bounce`, so does a presence.
     SendStanza(SendStanza),
     /// List the latest messages in an account's MAM archive, oldest first
+    ///
+    /// The result has the stanzas as they were sent. To show a chat with its edits and removals
+    /// applied, use `message list`.
+    ///
+    /// For the next page, subtract one microsecond from the first `timestamp`, pass it as `before`
+    /// with all six fractional digits, and keep the other arguments. The last three digits number
+    /// the matching messages within their millisecond, up to 999. A `before` with at most three
+    /// digits includes its whole millisecond. Messages are in the order in which they were saved,
+    /// so the times of concurrent ones can be out of order.
     GetLastMessages(GetLastMessages),
     /// Print each message that an account receives, until interrupted
+    ///
+    /// This includes headlines and the messages of MUC Light rooms, but not the messages that were
+    /// queued earlier, which stay queued. The account's clients still receive their messages and
+    /// push notifications, and contacts do not see the account as online.
+    ///
+    /// Without `consume`, a full offline queue rejects new messages before they reach the
+    /// subscription. With it, a message leaves the queue once it is passed to the connection, so a
+    /// broken connection can lose the last ones. Read them from the archive.
+    ///
+    /// The subscription ends with the code `unavailable` if the node stops or drains, `busy` if it
+    /// is close to its memory budget, `limit` if the reader falls behind by limits.mailbox_stanzas
+    /// or limits.mailbox_bytes, `notAllowed` if the session is kicked or the account is banned or
+    /// recovered, `notFound` if the account is removed, `notServed` if the domain is removed or
+    /// disabled, and `forbidden` within 10 seconds after the token expires or is revoked.
+    ///
+    /// An account can have 10 subscriptions, and a node 512. Each counts as a session whose
+    /// resource starts with `meerkat-observer-`, but not towards limits.sessions_per_account. The
+    /// audit log records its start and its end. In meerkatctl, it uses one of the control socket's
+    /// 32 connections.
     SubscribeForMessages(SubscribeForMessages),
 }
 

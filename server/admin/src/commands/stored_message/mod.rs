@@ -33,10 +33,32 @@ use crate::{Admin, Dispatcher, Refusal};
 #[command(rename_all = "camelCase")]
 pub enum MessageCommand {
     /// Print a page of a chat or a room, with edits, removals and reactions applied
+    ///
+    /// Markers and receipts are left out. For an account, a room in `with` applies that account's
+    /// rights, block list and view of real JIDs. For the operator's view of a room, pass it as
+    /// `archive`, without `with`.
+    ///
+    /// A page can be short although more messages follow, so continue until the cursor is null. In
+    /// a chat, `replyTo.id` is a message's `id`, and in a room its `stanzaId`.
+    ///
+    /// An old page needs the later edits and reactions, which each node indexes in memory as it
+    /// reads. After 10 seconds of that, the command fails with `busy`, and the next call continues.
     List(list::ListMessages),
     /// Print a message, with its current text
+    ///
+    /// Prefer the stanza ID for a client's message, because a client can repeat an `id`, and the
+    /// search for one stops after 10 seconds.
     Get(MessageAddress),
     /// Replace a message's text, in its author's name
+    ///
+    /// Clients receive a correction (XEP-0308) with the same attachments, reply and data. The old
+    /// text stays in the archive. An edit passes block lists, so that a reported message can be
+    /// edited. To let users edit their own messages, send the correction with `stanza sendStanza`,
+    /// which a block stops.
+    ///
+    /// The command fails for an encrypted message, for a chat message from another server, and if a
+    /// later message has the same `id`. A restricted caller needs the rights for the author's
+    /// account.
     Edit {
         #[command(flatten)]
         #[serde(flatten)]
@@ -46,8 +68,26 @@ pub enum MessageCommand {
         body: String,
     },
     /// Set a user's reactions to a message
+    ///
+    /// The list replaces the user's earlier reactions (XEP-0444). The user must be a member of a
+    /// MUC Light room, or have a session in a MUC room. In a chat, a reaction or a reply fails if a
+    /// later message has the same `id`.
     React(react::React),
     /// Erase a message and its edits from the archives, and notify the clients
+    ///
+    /// Clients receive a retraction (XEP-0424) from the author, or in a MUC room a moderation
+    /// notice (XEP-0425). A room also sends a notice for each of the latest 16 corrections. This
+    /// works even if the author is blocked, remote or deleted, or has left the room. Clients learn
+    /// of the removal only from the archive if a later message has the same `id`, or if they are
+    /// offline and block the author.
+    ///
+    /// Uploaded files stay; delete them with `upload remove`. Each party has its own copy of a
+    /// private message in a room, so remove it from both archives. A message with the hint
+    /// no-permanent-store can be removed while it is in the offline queue; from the sender's
+    /// archive, pass `with`. Other unarchived messages cannot be removed.
+    ///
+    /// To remove a local user's chat message, a restricted caller needs the rights for that
+    /// account.
     Remove {
         #[command(flatten)]
         #[serde(flatten)]
@@ -57,6 +97,14 @@ pub enum MessageCommand {
         reason: Option<String>,
     },
     /// Remove all messages of one author from a room or a domain, and print the progress
+    ///
+    /// Ban the author first, because the command does not stop new messages. Each message is
+    /// removed as by `message remove`, with a notice unless it is still undelivered, and so are the
+    /// author's reactions. The last line of the progress has `done`. If the command is interrupted,
+    /// repeat it.
+    ///
+    /// It does not reach the recent history of a room without an archive, or the recipients' copies
+    /// of private messages in rooms.
     RemoveByAuthor(remove_by_author::RemoveByAuthor),
 }
 

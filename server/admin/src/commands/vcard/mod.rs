@@ -26,8 +26,18 @@ use crate::{Admin, Code, Dispatcher, Refusal};
 #[command(rename_all = "camelCase")]
 pub enum VcardCommand {
     /// Show an account's vCard
+    ///
+    /// Empty values, and elements that XEP-0054 does not define, are omitted. If PEP is enabled,
+    /// the photo is the account's avatar (XEP-0398).
     GetVcard(User),
     /// Replace an account's vCard
+    ///
+    /// Each `tags` lists flags of XEP-0054, such as HOME, WORK and PREF. An unknown key or tag is
+    /// an error.
+    ///
+    /// If PEP is enabled, a first photo with `binValue` (Base64) is published as the avatar, and
+    /// further photos are not kept. A vCard without `photo` keeps the avatar, and an empty list
+    /// removes it.
     SetVcard(SetVcard),
     /// Print the text of one element of an account's vCard
     GetField(VcardField),
