@@ -1,5 +1,10 @@
 //! Serves the web console from `priv/console`. It is a static client of the HTTP API, so its files
 //! need no credentials.
+//!
+//! The console is ES modules with JSDoc types and one style sheet, without a build step. `lib` has
+//! the API client and the types of results, `ui` the shared components, `pages` one file for each
+//! page, and `texts` the translations for `/admin/`. Wrap a text in `t` or `plural`, and add it to
+//! each catalog. Add a new file to the list below.
 
 use std::sync::Arc;
 

@@ -1,4 +1,7 @@
 //! The commands for accounts.
+//!
+//! Unlike in ejabberd, `ban_account` returns 1 in every version if the account does not exist, and
+//! 0 if it is already banned.
 
 use meerkat_admin::Code;
 use meerkat_base::random::random_bytes;

@@ -1,5 +1,9 @@
 //! Translates between ejabberd's room options and the fields of the configuration form
 //! (XEP-0045 section 16.5.3).
+//!
+//! `get_room_options` always reports `moderated` as true, so `members_by_default` shows whether new
+//! occupants have voice. Unlike in ejabberd, turning `moderated` off resets that option, and
+//! turning `password_protected` off deletes the password. A `password` protects the room at once.
 
 use meerkat_admin::Refusal;
 use serde_json::{Value, json};

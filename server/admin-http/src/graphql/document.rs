@@ -1,4 +1,8 @@
 //! Parses and validates the document of a request, and caches the result.
+//!
+//! As in MongooseIM, a document may have unused variables and fragments, select fields of different
+//! types under one name from the members of a union, pass a variable of the item type for a list,
+//! and write `Bool` for `Boolean`.
 
 use std::collections::HashMap;
 use std::sync::Arc;

@@ -1,4 +1,8 @@
 //! The errors of a request and of a field, with MongooseIM's codes.
+//!
+//! Unlike in MongooseIM, the error of a refused request has no `path`, except for missing rights,
+//! where the path lacks the name of the query. A malformed `Authorization` header is
+//! `wrong_credentials`, and `scanner_error` is `parser_error`.
 
 use apollo_compiler::parser::LineColumn;
 use axum::http::header::ALLOW;

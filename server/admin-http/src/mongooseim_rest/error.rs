@@ -1,4 +1,8 @@
 //! The errors of the REST API. Each is a JSON string, and callers branch on its status.
+//!
+//! As in MongooseIM, 403 also means that an account or a MUC Light room already exists, or in
+//! `/users`, that the account does not exist. A missing acting account is 400 in `/messages`,
+//! `/stanzas` and `/muc-lights`.
 
 use axum::http::header::{ALLOW, WWW_AUTHENTICATE};
 use axum::http::{HeaderValue, StatusCode};

@@ -1,4 +1,11 @@
 //! `/mucs`. The path names the hosted domain, not its MUC service.
+//!
+//! A new room is persistent, and reserves the nickname for its owner, who does not join. A kick
+//! needs no moderator in the room. The `from` of a message may be a bare JID, which means the
+//! account's session in the room. An owner needs no session: its message is then from the room
+//! itself, where MongooseIM uses the creator's nickname. A sender that is banned, absent or without
+//! voice gets 403, or with a full JID, 400 if the session is not in the room and 404 if it does not
+//! exist. MongooseIM drops such a message and returns 204.
 
 use meerkat_admin::{Code, Refusal, Subject};
 use meerkat_config::HostedService;

@@ -7,6 +7,11 @@
 //!
 //! A user may find a message on which a healthy service fails. Such a user must be able neither to
 //! open the breaker for all others, nor to keep it open by taking every probe.
+//!
+//! The last three senders whose messages failed therefore probe separately from all others, and the
+//! statuses 400, 413 and 422 do not count as failures. While fewer than three accounts send
+//! messages, the breaker stays closed. External requesters have a breaker of their own, in which a
+//! domain or an IP address counts as one sender.
 
 use std::collections::VecDeque;
 use std::time::Duration;

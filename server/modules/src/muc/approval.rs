@@ -10,6 +10,11 @@
 //!   | calls the service                              |
 //!   |--- the stanza, with the remaining effects ---->|  the room may have changed meanwhile
 //! ```
+//!
+//! Occupants are not checked again when they change their nick, resume their session, or are
+//! restored after a failover. Until an upgrade is finished, the service is also asked about present
+//! occupants and members, and a join can re-create a room that ends at that moment without
+//! `room_create`.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

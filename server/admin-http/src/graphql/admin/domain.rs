@@ -1,4 +1,7 @@
 //! The category `domain`. The error codes are those of MongooseIM's `mongoose_domain_api.erl`.
+//!
+//! Unlike in MongooseIM, `unknown_host_type` never occurs, `addDomain` returns the status `ENABLED`
+//! instead of null, and `enableDomain` and `disableDomain` return the `hostType`.
 
 use meerkat_admin::Code::{BadRequest, Busy, Exists, NotAllowed, NotFound, NotServed};
 use meerkat_admin::Subject::Domain;

@@ -1,4 +1,13 @@
 //! The category `muc`. The error codes are those of MongooseIM's `mod_muc_api.erl`.
+//!
+//! Unlike in MongooseIM, an unknown domain is an error in `enterRoom` and `exitRoom`, and so is an
+//! unknown sender in `inviteUser`. The owner of a new room may be on another server. `kickUser` and
+//! `setUserRole` need no moderator in the room, so `moderator_not_found` never occurs. A domain
+//! admin needs rights for the room's domain in `createInstantRoom`, `inviteUser`,
+//! `sendMessageToRoom` and `listRooms`.
+//!
+//! As in MongooseIM, kicking an unknown nickname, a refused `enterRoom`, and `exitRoom` for a
+//! missing room or session are no errors. Their result begins with `No effect`.
 
 use meerkat_admin::Code::{BadRequest, Disabled, Exists, NotAllowed, NotFound, NotServed};
 use meerkat_admin::Refusal;

@@ -1,4 +1,9 @@
 //! The category `muc_light`. The error codes are those of MongooseIM's `mod_muc_light_api.erl`.
+//!
+//! Unlike in MongooseIM, a result has all fields and members of the room, a room without a name is
+//! called `Untitled`, and the value of an option has at most 4,096 bytes. A domain admin needs
+//! rights for the owner's domain in `changeRoomConfiguration`. As in MongooseIM, inviting a user
+//! who blocks the room or the sender is no error, and the result begins with `No effect`.
 
 use meerkat_admin::Code::{BadRequest, Exists, NotAllowed, NotFound, NotServed};
 use meerkat_admin::Subject::{Account, Domain, Occupant, Room, RoomService};

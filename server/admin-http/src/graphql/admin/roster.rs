@@ -1,4 +1,11 @@
 //! The category `roster`. The error codes are those of MongooseIM's `mod_roster_api.erl`.
+//!
+//! Unlike in MongooseIM, `subscription` for a missing account is `user_not_exist`, and `addContact`
+//! rejects the user itself (`bad_address`) and an empty group name (`bad_request`). `deleteContact`
+//! declines a pending request, `DECLINE` keeps a contact that the user has added, and `CONNECT`
+//! keeps names and groups. A pair of which one user blocks the other is an error. `subscribeToAll`
+//! skips the user itself. A domain admin gets 401 for a contact in another domain in
+//! `subscribeToAll`, and for an empty list in `subscribeAllToAll`.
 
 use meerkat_admin::Code::{NotFound, NotServed};
 use meerkat_admin::Subject::{Account, Contact, Domain};

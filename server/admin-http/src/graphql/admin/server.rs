@@ -1,5 +1,8 @@
 //! The category `server`. Over HTTP, MongooseIM only schedules a change to the cluster and reports
 //! no error, so these errors keep Meerkat's codes.
+//!
+//! `setLoglevel` maps `EMERGENCY`, `ALERT` and `CRITICAL` to `ERROR`, and `NOTICE` to `INFO`. The
+//! options of modules in `hostTypes` and both lists of `globalInfo` are empty.
 
 use serde_json::{Value, json};
 

@@ -1,4 +1,9 @@
 //! The category `session`. The error codes are those of MongooseIM's `mongoose_session_api.erl`.
+//!
+//! Unlike in MongooseIM, `setPresence` fails with `bad_request` for a type other than `AVAILABLE`
+//! and `UNAVAILABLE` or a priority outside -128 to 127, and with `no_session` for a resource that
+//! is not connected. A kick closes the session with `conflict`, as there, but its reason is
+//! truncated to 1,024 bytes.
 
 use meerkat_admin::Code::{BadAddress, NotFound, NotServed};
 use meerkat_admin::Subject::{Account, Session};

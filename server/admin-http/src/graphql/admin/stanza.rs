@@ -1,4 +1,9 @@
 //! The category `stanza`. The error codes are those of MongooseIM's `mongoose_stanza_api.erl`.
+//!
+//! Unlike in MongooseIM, `sendStanza` rejects an element that is not a stanza (`bad_stanza`),
+//! accepts a domain's own JID as the sender, and is open to a domain admin for a sender in its
+//! domain. `getLastMessages` is limited by `modules.mam.max_page` instead of `max_result_limit`.
+//! `subscribeForMessages` also reports the messages to a client's full JID.
 
 use meerkat_admin::Code::{BadStanza, NotFound, NotServed};
 use meerkat_admin::Refusal;

@@ -1,4 +1,10 @@
 //! The categories for the user's account and its data.
+//!
+//! Unlike in MongooseIM, `getLast` returns the current time for a contact that is online, and
+//! `last_not_found` for a missing account. `setLast` replaces a time in the future with the current
+//! time. `getVcard` returns `vcard_not_found` for a missing account, and for one that blocks the
+//! user. A new contact need not exist, and may be on another server. `session` neither lists nor
+//! counts subscriptions.
 
 use meerkat_admin::Code::{BadPassword, Disabled};
 use meerkat_admin::Refusal;

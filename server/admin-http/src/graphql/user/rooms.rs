@@ -1,4 +1,9 @@
 //! The categories `muc` and `muc_light`.
+//!
+//! Unlike in MongooseIM, `muc.listRooms` fails with `limit` for a `count` of 20,000 public rooms or
+//! more. `listRoomUsers` returns at most 1,000 occupants to a user who is neither admin nor owner.
+//! Only an owner's invitation includes the room's password. Without `resource`, a message is from
+//! the user's session in the room.
 
 use meerkat_admin::Code::{NotAllowed, NotServed};
 use meerkat_admin::Subject::RoomService;

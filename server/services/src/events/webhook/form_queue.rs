@@ -3,6 +3,10 @@
 //! MongooseIM ignores the status, so its receivers use 404 or 500 for a single message, but a wrong
 //! URL or an outage has the same statuses. Such a failure holds back only its conversation, and the
 //! responses for the other conversations show which case it is.
+//!
+//! When a form is dropped, up to 99 that follow it directly in its conversation are dropped at once
+//! if they get the same status. After a restart, all forms from the oldest held one on are sent
+//! again.
 
 use std::collections::{HashMap, HashSet};
 
