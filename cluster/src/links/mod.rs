@@ -5,6 +5,11 @@
 //! authenticated (`handshake.rs`) and re-established automatically. Peer messages that were in
 //! flight when a connection failed are retransmitted and delivered once. Payloads are opaque to a
 //! link.
+//!
+//! A confirmation costs as much as a peer message, so it travels with the next pong, or after 64
+//! KiB. Each message is copied out of the read buffer, which it would otherwise pin from a
+//! session's queue. The writer lets every ready task run before it writes, because each write wakes
+//! the other node and so costs as much as several messages.
 
 mod accepting;
 mod admission;

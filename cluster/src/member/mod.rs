@@ -4,6 +4,9 @@
 //! from the local table when the log entry is applied, so a caller that has a reply also sees the
 //! change in `find`. On the leader, `leader_duties` detects failed nodes, excludes those that
 //! cannot serve, and selects voters.
+//!
+//! A batch stays unchanged until its last command is answered. If it changed with each answer, the
+//! answers would always be one number behind.
 
 mod answers;
 mod compaction;

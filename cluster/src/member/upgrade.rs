@@ -9,6 +9,9 @@
 //!                         applies entries of earlier leaders      "node 1 reads 2"
 //!                         checks that every member reads 2        "version 2", in version 2
 //! ```
+//!
+//! An announcement is a batch without commands, which a version 1 node ignores. It is in the log,
+//! so any leader knows the last version of a node that is down.
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -7,6 +7,10 @@
 //!
 //! Only a command waits for another command. All other locks are held for a short time, whatever
 //! the size of the table, because Raft's thread and the message path take them.
+//!
+//! A snapshot is installed, and the sessions of a failed node are removed, on another thread.
+//! Entries are still applied in order, so binds wait for these two, but lookups and heartbeats do
+//! not. The simulation runs them inline, to stay deterministic.
 
 mod gradual_drop;
 mod nodes;

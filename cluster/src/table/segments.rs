@@ -4,6 +4,9 @@
 //! A clone copies one pointer per segment, and a later change copies only the segment it touches.
 //! The table grows by linear hashing: it splits one segment at a time, in a fixed order. A small
 //! table has a single segment, and so needs no more memory than an ordinary one.
+//!
+//! A fixed number of copy-on-write shards would not do: with few, one batch would copy most of the
+//! table, and with many, a small server would pay for them in memory.
 
 use std::sync::Arc;
 

@@ -2,6 +2,8 @@
 //!
 //! The `cluster` crate has already isolated the two from each other. A node without a quorum
 //! therefore cannot serve, and only says why. Of two quorums, the one with the lower rank stops.
+//!
+//! A node without a quorum keeps Raft running, since the rest of its own quorum may return.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

@@ -1,6 +1,10 @@
 //! Handles a database failover on a node: agrees with the other nodes on one database, drops caches
 //! when commits may have been lost, and reports not ready while saving is impossible
 //! (docs/development/design/failover.md).
+//!
+//! A physical copy that was started without a promotion has the lineage of its original, and looks
+//! like a restart. A node therefore does not move to another host of the same timeline that lacks
+//! one of its commits; readiness probes give an idle node a recent one.
 
 use std::future::pending;
 use std::sync::{Arc, LazyLock};

@@ -1,5 +1,8 @@
 //! Moves this node's clients and hibernating sessions to the other nodes
 //! (delivery: invisible-restart; docs/development/design/session-transfer.md).
+//!
+//! This node remains the owner node of its rooms until its sessions have left. Otherwise it could
+//! still report a moved session to a room's next owner.
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -11,6 +11,9 @@
 //! history: known from | committed | last | count x (start | term | node | id)
 //!          | count x (index | hash) | option (voters | membership index | epoch)
 //! ```
+//!
+//! The leader hashes an entry when it appends it. Hashing only applied entries would be too late,
+//! because a follower takes its own uncommitted entries for the leader's.
 
 pub(super) mod guard;
 pub(super) mod sealing;

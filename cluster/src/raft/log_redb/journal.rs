@@ -10,6 +10,9 @@
 //! earlier generations are obsolete, so the file is reused from its start without being erased.
 //! A record is synced before the next is written, and shares no block with it. Only the last can
 //! therefore be incomplete after a power loss.
+//!
+//! The journal needs cluster version 6. A build that has this version but no journal ignores the
+//! file, and would diverge: return to one only after an orderly stop, which removes the journal.
 
 use std::fs::File;
 use std::io::{self, ErrorKind};

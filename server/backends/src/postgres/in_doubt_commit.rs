@@ -1,4 +1,8 @@
 //! Determines the outcome of a commit whose reply was lost (delivery: unanswered-commit).
+//!
+//! A write that takes one statement loses its result with the reply, and therefore records what
+//! cannot be read again: the first id of a save, the sequence of a publish, or the number of
+//! missing accounts among logouts.
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -3,6 +3,10 @@
 //!
 //! An error of the machine, such as a full disk, is no result: the node stays at the entry and
 //! tries again. If the file or the log cannot continue, it fetches a copy.
+//!
+//! A write that meets an unreadable row is rejected. The row may be damaged on this node or on all,
+//! so the node makes one attempt to fetch a copy, and otherwise continues. A cluster's only member
+//! has no source for a copy, and rejects such writes like a standalone server.
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -5,6 +5,10 @@
 //! session table that this node proposes are barriers too. Reads stay linearizable without clocks,
 //! because a later write can concern the read only if this node has learned of it: as its own, from
 //! the log, or from a peer message, which has its sender's position.
+//!
+//! The leader confirms its leadership with a heartbeat before it answers. With up to three voters,
+//! a voter's own request is that confirmation, because it shows that the voter's log has no entry
+//! of a later leader.
 
 use std::time::Duration;
 

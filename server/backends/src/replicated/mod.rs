@@ -7,6 +7,11 @@
 //!
 //! The rest of the server thus sees one store, in which every commit is visible at once. This
 //! module contains no SQL: `sqlite/replica` applies the entries.
+//!
+//! Timeouts allow for round trips of 150 ms. A write takes one round trip on the leader and two
+//! elsewhere, a read one, and a call on a new connection four. A machine that has lost its network
+//! resets no connection, so a call ends when its node is declared down, and nodes whose link is
+//! silent are asked last.
 
 mod acks;
 mod applier;

@@ -1,4 +1,8 @@
 //! The reads of the replicated store. Each waits for the barrier, and then reads the local file.
+//!
+//! Three kinds of read have no barrier: the list of nodes, which a node needs to find its quorum;
+//! the check of the offline queue's limit, which every offline message needs; and all reads during
+//! startup, so that an operator can reach a node without a quorum.
 
 use std::sync::Arc;
 

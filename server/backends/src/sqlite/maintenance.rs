@@ -1,6 +1,9 @@
 //! Background maintenance: indexing the tail, deleting unreferenced rows and the data of removed
 //! accounts, and updating the full-text index. It runs between commits in *slices*, each a
 //! transaction of about a millisecond.
+//!
+//! A bulk of entries is not synced. The next commit of a message makes it durable, and after a
+//! crash the missing entries are rebuilt from `progress.indexed` onward.
 
 use std::collections::VecDeque;
 use std::fmt::Write;

@@ -4,6 +4,10 @@
 //! node and account. A read position changes one. It is a row of `read_position`, which has no
 //! secondary index, and which the stored counters leave out. Reads add these rows to the node's
 //! items and counters. Any other change of the node first *merges* them into `pubsub_item`.
+//!
+//! This form needs a finished schema 20. The nodes of a cluster finish a migration at different
+//! times and must write the same rows, so a flag in each batch selects the form (cluster version
+//! 7).
 
 use meerkat_storage::pubsub::*;
 use meerkat_storage::{StoreError, StoreLimit, WriteResult};

@@ -10,6 +10,10 @@
 //!   1 ......................................... indexed ............... filling ......... newest
 //!                                                  |<---------------- the tail --------------->|
 //! ```
+//!
+//! Up to 32 acknowledgements are stored in the row of the next message. If there are more, if no
+//! message follows within 100 ms, or on a replica, they get a row of their own, which is deleted
+//! with the tail.
 
 use std::collections::{HashMap, VecDeque};
 

@@ -3,6 +3,11 @@
 //!
 //! On a shared database, a node has no data of its own except for files in unshared directories.
 //! With a replicated store, `handover.rs` runs first, for one node at a time (`lock.rs`).
+//!
+//! The handover takes a lock in the database, has the remaining nodes fetch the listed uploads,
+//! waits until they have applied the log, and moves the leadership. Only then is the node marked as
+//! removed, and removed from Raft. An upload that is listed in the meantime checks its second copy
+//! after it has written its row, and is acknowledged only then.
 
 mod handover;
 mod lock;

@@ -11,6 +11,13 @@
 //! * `greeting.rs` contacts the members that have no link to this node.
 //! * `answering.rs` answers both kinds of request, and `calls.rs` carries them.
 //! * `stepping_down.rs` transfers leadership away from a node that cannot apply writes.
+//!
+//! The member that assigns an id may have diverged. A node that has an id, but neither a copy nor a
+//! quorum, therefore asks the others whether they know it. If a quorum exists and none does, it
+//! restarts and gets another id.
+//!
+//! Greetings and their responses carry a summary of the file and the log's history, because a node
+//! with another history reports wrong removals and positions.
 
 mod answering;
 mod calls;

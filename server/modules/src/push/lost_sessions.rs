@@ -1,5 +1,8 @@
 //! Wakes the devices whose sessions the server has lost, in a crash or in a stop without a handover
 //! (delivery: invisible-restart). A sleeping app would not notice, and would stay out of its rooms.
+//!
+//! If no node could take a client, its JID is kept in a file until the next start, because a
+//! replicated store cannot save it without a quorum.
 
 use std::collections::VecDeque;
 use std::sync::Arc;

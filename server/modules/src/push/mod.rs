@@ -8,6 +8,10 @@
 //!
 //! Pending notifications are not persisted. Those lost with a node are rebuilt from the offline
 //! queues (`recover.rs`). `lost_sessions.rs` wakes the devices whose sessions were lost with it.
+//!
+//! A registration that is due has one entry in memory, on the first of these nodes that exists:
+//! that of the device's session, that of the account's first session, which can see that the
+//! message is read, or the one at which the message arrived.
 
 pub(crate) mod filter;
 pub mod gateway;

@@ -22,6 +22,11 @@
 //!   epoch read within `TRUST` is the only one that any node can be using.
 //!
 //! The nodes' clocks only need to run at roughly the same rate.
+//!
+//! Under Sentinel, the identity is the primary's run ID and its replication ID, which changes at
+//! every promotion. While nodes are connected to different primaries, at most one identity is `on`,
+//! and a node that is connected to the other sets `off` before it commits a change. Correctness
+//! thus does not depend on how soon a node learns of a failover.
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -7,6 +7,9 @@
 //!
 //! Without one, an entry expires after a minute, unless `renewal` finds that no invalidation can
 //! have been lost.
+//!
+//! A miss costs one statement. The recipient of a message is read without its roster, unless it has
+//! archiving preferences or privacy lists, and is read again when something needs the roster.
 
 mod authors;
 mod cache_switch;

@@ -5,6 +5,9 @@
 //! The sessions of an account that has several are therefore compared with the end of its archive.
 //! One that lacks a message reads it as part of its backlog, which holds back newer messages, waits
 //! for a slow client, and is retried while the store fails.
+//!
+//! A message that is not archived could be recovered only by keeping its row for a while after its
+//! acknowledgement.
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -1,6 +1,8 @@
 //! Sessions that have asked this node for their contacts' presence, and that its copy of the session
 //! table may not list as available yet. Presence is sent to them as if it did, or they would keep a
 //! contact's outdated presence for good (delivery: one-server).
+//!
+//! Answering their query only after a barrier would make every login wait for the slowest node.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};

@@ -5,6 +5,10 @@
 //! node of this cluster that confirms its invalidations. A node's reply is behind its invalidations
 //! on the link, and is not sent while its retry queue has any. A crashed node, a partitioned node,
 //! an earlier release and a server outside the cluster all fail to reply.
+//!
+//! A node whose commit is in doubt, or whose caller was cancelled, neither confirms nor renews
+//! until two minutes after the outcome is known. Audits also fail for up to 30 seconds when a node
+//! that has just written joins or leaves, so each account in use is then read once or twice.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

@@ -2,6 +2,9 @@
 //! failed or the sender did not know the session. Each session tracks the roster version and block
 //! list that its client has (`Session::has_missed_push`), and is sent the difference from the
 //! store.
+//!
+//! If a node fails between the commit of a change and its announcement, the change still reaches
+//! the account's own sessions. The sessions of its contacts learn of it with the next change.
 
 use std::collections::VecDeque;
 use std::sync::Arc;

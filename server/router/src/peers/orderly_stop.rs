@@ -13,6 +13,9 @@
 //! ```
 //!
 //! If any step fails, no notice is sent, and the departure is handled as a crash.
+//!
+//! The notice needs cluster version 4. The first start of a new node also counts as a crash,
+//! because the session table reports it like a restart.
 
 use std::time::Duration;
 

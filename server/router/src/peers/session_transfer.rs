@@ -3,6 +3,15 @@
 //!
 //! The session table decides ownership, by `take_over`. Until then the session belongs to its
 //! previous node, which ends it if it is not taken over in time.
+//!
+//! Before the previous node touches the session, it asks whether the client is still waiting: the
+//! request may have been delayed, and the client may be back there by now. A node that no longer
+//! has the session names the node that may have it, because the requester's table can lag. A
+//! request for a session whose snapshot was already taken is rejected, so no resumption waits for
+//! another.
+//!
+//! If the client's `h` is too high, the session still moves, and the node that has the client's
+//! stream reports the error.
 
 use std::sync::Arc;
 use std::time::Duration;

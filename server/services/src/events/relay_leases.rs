@@ -6,6 +6,12 @@
 //! While the outbox has a backlog, up to three other nodes, the helpers, each lease one shard
 //! (`storage/src/outbox/shards.rs`). Each helper reads and updates all rows, so a cluster whose
 //! main relay keeps up has none.
+//!
+//! The main relay also publishes the account events, each after all earlier rows, so that the
+//! removal of an account follows its messages.
+//!
+//! With webhooks, the shards' relays do not delete a complete row. Kafka's cursor follows the
+//! complete rows, and the relays read only after it.
 
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;

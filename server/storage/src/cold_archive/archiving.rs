@@ -9,6 +9,9 @@
 //! ```
 //!
 //! All steps run under the lease of [`Job::Cold`](crate::Job::Cold), oldest messages first.
+//!
+//! Step 4 checks that each owner's first entry still exists. A purge deletes the oldest entries
+//! first, so this detects a concurrent one, and the move is retried later.
 
 use meerkat_base::time::Millis;
 use rand::random;

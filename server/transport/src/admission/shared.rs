@@ -2,6 +2,10 @@
 //! local counters, which still apply if the cache is not configured, is unavailable or was flushed.
 //!
 //! The cache contains only keyed hashes of IP addresses and accounts.
+//!
+//! The shared and the local counters both have a second set, whose key also contains the salt of
+//! the account's password. A limit refuses a login only if that set confirms it, so a new password
+//! ends a lockout without a message between nodes.
 
 use std::sync::Arc;
 

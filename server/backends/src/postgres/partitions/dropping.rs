@@ -3,6 +3,9 @@
 //! 1. The queue entries of the partition are prepared in batches, through an index by id.
 //! 2. The new bounds of `kept` are proved, without blocking saves.
 //! 3. One transaction locks the tables, copies the queued messages, and drops the partition.
+//!
+//! A partition's upper bound gives its age by the database's clock, which may have been behind. The
+//! times of its last 1,000 messages give its age by the nodes' clocks. Both must have expired.
 
 use std::time::Duration;
 

@@ -3,6 +3,9 @@
 //!
 //! Every partition costs locks and planning time, so partitions are as long as that size allows.
 //! Their number thus follows the size of the database, and not its age.
+//!
+//! Only a partition that is still empty is split, so no row moves. The remainder of its month stays
+//! one partition, in case the job stops running.
 
 use meerkat_storage::StoreError;
 

@@ -1,5 +1,8 @@
 //! Follows a host name or proxy that moves to another server while the connections to the previous
 //! one stay open (delivery: one-database). Only a new connection can reveal such a move.
+//!
+//! A newer primary ends the epoch at once, and results that arrive later count as lost replies. Any
+//! other unexpected server only loses that connection.
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -4,6 +4,12 @@
 //! any node:    commits a marker ............ requests all digests -> stores the result
 //! every node:     applies it -> takes a snapshot -> scans it, while the applier continues
 //! ```
+//!
+//! The result is a shared item, which also schedules the next comparison.
+//!
+//! A file that was in a cluster before version 6 has no *origin*, the digest at which it matched
+//! the other copies. Only such a file stops its node if it differs. A cluster's first copy needs no
+//! scan, and copies inherit the origin of their source.
 
 mod exchange;
 mod scans;

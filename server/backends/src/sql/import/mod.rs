@@ -1,5 +1,13 @@
 //! The [`Importer`] of both databases (docs/development/design/import.md). It has a connection of
 //! its own, beside those of the open store.
+//!
+//! Archives arrive by owner, but SQLite's `message` is ordered by time, so a direct insert would
+//! rewrite a page for each message. Sorted batches are appended to `import_message` instead, and
+//! merged at the end of a pass.
+//!
+//! On PostgreSQL, a batch's months are split off the partition `first`, so that history expires by
+//! month. Ordinary writes do not wait for the disk; the importer's own commits make them durable.
+//! Its connection is therefore never reopened, and a restart or failover ends the pass.
 
 mod append;
 mod bulk;

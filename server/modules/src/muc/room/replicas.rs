@@ -1,5 +1,10 @@
 //! Tracks the nodes that have a replica of the room: receives their reports, and sends them
 //! snapshots and entries.
+//!
+//! A replica with occupants attaches again by itself, so a room that is not loaded has none, unless
+//! it has just moved or been released. A loading room therefore asks the other nodes for reports
+//! only within a minute of a change in the cluster or of the release of any room, or while an
+//! upgrade is unfinished.
 
 use std::sync::Arc;
 use std::time::Duration;

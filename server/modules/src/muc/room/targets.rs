@@ -4,6 +4,9 @@
 //! The local table can lack a session that is already online. The room therefore remembers where
 //! its newest messages begin until the table is known to be current, and looks its members up
 //! again. A node that is attached in the meantime delivers those messages from its snapshot.
+//!
+//! A member never catches up from before the announcement that added it. That position is only in
+//! memory, so the limit does not apply after the room has been loaded again.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::time::Duration;

@@ -10,6 +10,9 @@
 //!          queue is empty             queue is empty: the
 //!                                     missed items are read
 //! ```
+//!
+//! A transferred session may have seen a newer item than its new cluster node has. It therefore
+//! gets the stored items instead of events from before the transfer.
 
 use std::collections::VecDeque;
 use std::sync::Arc;

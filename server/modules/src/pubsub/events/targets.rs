@@ -2,6 +2,10 @@
 //!
 //! The local table can lack a session that has already read its last items. A sent event is
 //! therefore kept until the table is known to be current, and its recipients are looked up again.
+//!
+//! A skipped cluster node may have cached last items. A publish invalidates them on every cluster
+//! node with a lease, and its second lookup follows the confirmations. Without a lease, a cluster
+//! node uses only the items of its own sessions' accounts, whose events it always gets.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;

@@ -4,6 +4,9 @@
 //! acknowledgements (`occupants.rs`). The other devices of members are notified by the room's owner
 //! node (`members.rs`). Either side only records a message in the room's next [`Round`]. One task
 //! per room and side processes a round at a limited pace, while further messages join the next.
+//!
+//! For private messages and in MUC Light, the owner node notifies all devices without a connection,
+//! and the session's node only watches the connected ones.
 
 mod members;
 mod occupants;

@@ -3,6 +3,9 @@
 //!
 //! A table's digest is the sum of its rows' hashes. It thus needs no sorting, and does not depend on
 //! row ids, which `VACUUM INTO` changes. It detects accidents, and is no defence against forgery.
+//!
+//! Messages and entries are hashed as they will be after all maintenance. The full-text index and
+//! the hint `waiting.alone` are not compared.
 
 mod coverage;
 mod messages;
