@@ -1,4 +1,4 @@
-//! Tries every path against every boundary (docs/development/testing.md#the-matrix-of-boundaries).
+//! Tries every path against every boundary (tests/README.md#the-matrix-of-boundaries).
 //!
 //! | File | Contents |
 //! |---|---|

@@ -1,4 +1,4 @@
-"""Speed thresholds. Only the part `speed` of tests/run checks them, because it runs alone (docs/development/testing.md)."""
+"""Speed thresholds. Only the part `speed` of tests/run checks them, because it runs alone (tests/README.md)."""
 import inspect
 import os
 

@@ -1,5 +1,5 @@
 //! The harness of the Rust tests: servers, the XMPP client, external services, waiting, and the
-//! scenario language (docs/development/testing.md).
+//! scenario language (tests/README.md).
 
 pub mod client;
 pub mod failing_sync;

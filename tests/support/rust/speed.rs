@@ -1,5 +1,5 @@
 //! Speed thresholds. Only the part `speed` of `tests/run` checks them, because it runs alone
-//! (docs/development/testing.md). `tests/support/python/speed.py` is the same for Python.
+//! (tests/README.md). `tests/support/python/speed.py` is the same for Python.
 //!
 //! The tests of the `cluster` crate include this file by path, so it depends only on `std`.
 
