@@ -182,7 +182,9 @@ settings! {
 settings! {
     /// Offline messages (XEP-0160).
     pub struct Offline {
-        /// Store messages for offline accounts. If false, their senders get `service-unavailable`.
+        /// Queue messages for offline accounts, and deliver them at the next login. If false, a
+        /// client finds such a message only in its archive, and the sender gets no error. If
+        /// `modules.mam` is disabled too, the sender gets `service-unavailable`.
         restart enabled: bool = true;
         /// The age at which an undelivered message is removed from the offline queue, or "none" to
         /// keep it until it is delivered. Expired messages are removed once a day, and stay in the
