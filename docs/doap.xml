@@ -35,6 +35,7 @@
       <xmpp:SupportedXep>
         <xmpp:xep rdf:resource="https://xmpp.org/extensions/xep-0013.html"/>
         <dc:title>Flexible Offline Message Retrieval</dc:title>
+        <xmpp:note xml:lang="en">Fetched messages stay queued, and removed ones stay archived. After a count, list or fetch, the session's initial presence does not deliver older messages. A list has the oldest 4,096 headers.</xmpp:note>
         <meerkat:feature>http://jabber.org/protocol/offline</meerkat:feature>
       </xmpp:SupportedXep>
     </implements>
@@ -42,7 +43,7 @@
       <xmpp:SupportedXep>
         <xmpp:xep rdf:resource="https://xmpp.org/extensions/xep-0016.html"/>
         <dc:title>Privacy Lists</dc:title>
-        <xmpp:note xml:lang="en">Kept consistent with the block list of XEP-0191.</xmpp:note>
+        <xmpp:note xml:lang="en">The block list (XEP-0191) is the part of the default list that denies all stanzas for a JID. A session that denies `presence-out` is invisible (XEP-0126), also to discovery and last activity. A rule may name a roster group that does not exist.</xmpp:note>
         <meerkat:feature>jabber:iq:privacy</meerkat:feature>
       </xmpp:SupportedXep>
     </implements>
@@ -61,7 +62,7 @@
         <dc:title>Multi-User Chat</dc:title>
         <xmpp:version>1.35.5</xmpp:version>
         <xmpp:status>partial</xmpp:status>
-        <xmpp:note xml:lang="en">No groupchat 1.0 and no public logs on the web.</xmpp:note>
+        <xmpp:note xml:lang="en">No groupchat 1.0 and no public logs on the web. A new room is locked until its owner configures it, writes, sets the subject or invites, for at most five minutes; a direct invitation counts. Nicknames that look alike are equal. Registering in an open room grants no membership. `enablearchiving` controls the archive, and `enablelogging` only status 170 and 171. Children with an empty namespace are accepted. An owner who leaves an unconfigured room gets no `destroy`, on which Smack hangs.</xmpp:note>
         <meerkat:feature>http://jabber.org/protocol/muc</meerkat:feature>
         <meerkat:feature>http://jabber.org/protocol/muc#register</meerkat:feature>
         <meerkat:feature>http://jabber.org/protocol/muc#request</meerkat:feature>
@@ -73,7 +74,7 @@
         <xmpp:xep rdf:resource="https://xmpp.org/extensions/xep-0048.html"/>
         <dc:title>Bookmarks</dc:title>
         <xmpp:version>1.2</xmpp:version>
-        <xmpp:note xml:lang="en">A view of the bookmarks of XEP-0402.</xmpp:note>
+        <xmpp:note xml:lang="en">A view of the bookmarks of XEP-0402. Writing the list applies only this session's changes, so a session that has never read or written it removes no bookmark.</xmpp:note>
         <meerkat:feature>urn:xmpp:bookmarks-conversion:0</meerkat:feature>
       </xmpp:SupportedXep>
     </implements>
@@ -98,6 +99,7 @@
         <xmpp:xep rdf:resource="https://xmpp.org/extensions/xep-0054.html"/>
         <dc:title>vcard-temp</dc:title>
         <xmpp:version>1.3.0</xmpp:version>
+        <xmpp:note xml:lang="en">An account without a card answers from its open vCard4, or else with its nickname (XEP-0172). A room relays an occupant's vCard and open PEP items without anything that contains the real JID.</xmpp:note>
         <meerkat:feature>vcard-temp</meerkat:feature>
       </xmpp:SupportedXep>
     </implements>
@@ -107,7 +109,7 @@
         <dc:title>Result Set Management</dc:title>
         <xmpp:version>1.0</xmpp:version>
         <xmpp:status>partial</xmpp:status>
-        <xmpp:note xml:lang="en">Archives cannot be paged by index.</xmpp:note>
+        <xmpp:note xml:lang="en">Archives cannot be paged by index. They omit `count` and `index` beyond 1,000 results outside the page, in searches and in the cold archive, so detect the last page by `complete`. A query with `max` 0 counts up to 10,000.</xmpp:note>
         <meerkat:feature>http://jabber.org/protocol/rsm</meerkat:feature>
       </xmpp:SupportedXep>
     </implements>
@@ -117,7 +119,7 @@
         <dc:title>Publish-Subscribe</dc:title>
         <xmpp:version>1.30.0</xmpp:version>
         <xmpp:status>partial</xmpp:status>
-        <xmpp:note xml:lang="en">No collection nodes, leases, digests or multiple subscriptions of one JID.</xmpp:note>
+        <xmpp:note xml:lang="en">No collection nodes, leases, digests or multiple subscriptions of one JID. A request publishes one item. An unknown option is an error. A large response has the newest items that fit, and a `set` for paging.</xmpp:note>
         <meerkat:feature>http://jabber.org/protocol/pubsub</meerkat:feature>
         <meerkat:feature>http://jabber.org/protocol/pubsub#*</meerkat:feature>
       </xmpp:SupportedXep>
@@ -198,6 +200,7 @@
         <xmpp:xep rdf:resource="https://xmpp.org/extensions/xep-0124.html"/>
         <dc:title>Bidirectional-streams Over Synchronous HTTP (BOSH)</dc:title>
         <xmpp:version>1.11.2</xmpp:version>
+        <xmpp:note xml:lang="en">Any node accepts any request. After HTTP status 503, repeat the request. An empty request counts as a keepalive.</xmpp:note>
       </xmpp:SupportedXep>
     </implements>
     <implements>
@@ -221,6 +224,7 @@
         <xmpp:xep rdf:resource="https://xmpp.org/extensions/xep-0153.html"/>
         <dc:title>vCard-Based Avatars</dc:title>
         <xmpp:version>1.1.1</xmpp:version>
+        <xmpp:note xml:lang="en">A room with an avatar sends its hash from its bare JID. When a user changes a public avatar, rooms resend that occupant's presence, unless the session sent an empty `photo`.</xmpp:note>
       </xmpp:SupportedXep>
     </implements>
     <implements>
@@ -228,6 +232,7 @@
         <xmpp:xep rdf:resource="https://xmpp.org/extensions/xep-0156.html"/>
         <dc:title>Discovering Alternative XMPP Connection Methods</dc:title>
         <xmpp:version>1.4.0</xmpp:version>
+        <xmpp:note xml:lang="en">Lists only URLs with TLS.</xmpp:note>
       </xmpp:SupportedXep>
     </implements>
     <implements>
@@ -258,6 +263,7 @@
         <xmpp:xep rdf:resource="https://xmpp.org/extensions/xep-0163.html"/>
         <dc:title>Personal Eventing Protocol</dc:title>
         <xmpp:version>1.2.2</xmpp:version>
+        <xmpp:note xml:lang="en">A node's name selects its defaults. A stranger gets `service-unavailable` alike for a missing account, a missing node and a forbidden one.</xmpp:note>
       </xmpp:SupportedXep>
     </implements>
     <implements>
@@ -287,6 +293,7 @@
         <xmpp:xep rdf:resource="https://xmpp.org/extensions/xep-0191.html"/>
         <dc:title>Blocking Command</dc:title>
         <xmpp:version>1.3</xmpp:version>
+        <xmpp:note xml:lang="en">A room service's domain with a resource blocks that nickname in all its rooms. Cancelling a subscription or a registration, and leaving a room, pass a block.</xmpp:note>
         <meerkat:feature>urn:xmpp:blocking</meerkat:feature>
       </xmpp:SupportedXep>
     </implements>
@@ -410,6 +417,7 @@
         <xmpp:xep rdf:resource="https://xmpp.org/extensions/xep-0292.html"/>
         <dc:title>vCard4 Over XMPP</dc:title>
         <xmpp:version>0.12.0</xmpp:version>
+        <xmpp:note xml:lang="en">An open vCard4 also answers `vcard-temp` requests until the account stores such a card.</xmpp:note>
         <meerkat:feature>urn:ietf:params:xml:ns:vcard-4.0</meerkat:feature>
       </xmpp:SupportedXep>
     </implements>
@@ -425,7 +433,7 @@
         <xmpp:xep rdf:resource="https://xmpp.org/extensions/xep-0313.html"/>
         <dc:title>Message Archive Management</dc:title>
         <xmpp:version>1.1.3</xmpp:version>
-        <xmpp:note xml:lang="en">For accounts and rooms.</xmpp:note>
+        <xmpp:note xml:lang="en">For accounts and rooms, in `urn:xmpp:mam:2` and `urn:xmpp:mam:1`. A query to the domain reads the sender's own archive. Accepts MongooseIM's forms, which lack `FORM_TYPE`, and its fields `from_id`, `to_id` (inclusive), `after_id`, `before_id` and `simple` (no count). An empty field restricts nothing. Imported messages keep their IDs.</xmpp:note>
         <meerkat:feature>urn:xmpp:mam:1</meerkat:feature>
         <meerkat:feature>urn:xmpp:mam:2</meerkat:feature>
         <meerkat:feature>urn:xmpp:mam:2#extended</meerkat:feature>
@@ -491,7 +499,7 @@
         <dc:title>HTTP File Upload</dc:title>
         <xmpp:version>1.2.0</xmpp:version>
         <xmpp:status>partial</xmpp:status>
-        <xmpp:note xml:lang="en">The purpose "permanent" is not supported.</xmpp:note>
+        <xmpp:note xml:lang="en">The purpose "permanent" is not supported. An account keeps its newest nine "profile" files, of at most 4 MiB each. An interrupted upload can be retried until its slot expires.</xmpp:note>
         <meerkat:feature>urn:xmpp:http:upload:0</meerkat:feature>
         <meerkat:feature>urn:xmpp:http:upload:purpose:0#*</meerkat:feature>
       </xmpp:SupportedXep>
@@ -509,6 +517,7 @@
         <xmpp:xep rdf:resource="https://xmpp.org/extensions/xep-0377.html"/>
         <dc:title>Blocking Command Reports</dc:title>
         <xmpp:version>0.4.1</xmpp:version>
+        <xmpp:note xml:lang="en">Also `urn:xmpp:reporting:0`. The first 1,000 characters and ten stanza IDs are kept. Reports are not forwarded.</xmpp:note>
         <meerkat:feature>urn:xmpp:reporting:0</meerkat:feature>
         <meerkat:feature>urn:xmpp:reporting:1</meerkat:feature>
         <meerkat:feature>urn:xmpp:reporting:reason:*</meerkat:feature>
@@ -547,6 +556,7 @@
         <xmpp:xep rdf:resource="https://xmpp.org/extensions/xep-0398.html"/>
         <dc:title>User Avatar to vCard-Based Avatars Conversion</dc:title>
         <xmpp:version>1.0.0</xmpp:version>
+        <xmpp:note xml:lang="en">Nodes that are created from a vCard are public. A vCard without a photo removes only a photo that this session has received.</xmpp:note>
         <meerkat:feature>urn:xmpp:pep-vcard-conversion:0</meerkat:feature>
       </xmpp:SupportedXep>
     </implements>
@@ -587,6 +597,7 @@
         <xmpp:xep rdf:resource="https://xmpp.org/extensions/xep-0424.html"/>
         <dc:title>Message Retraction</dc:title>
         <xmpp:version>0.4.2</xmpp:version>
+        <xmpp:note xml:lang="en">May name the `id`, origin ID or stanza ID of the message or of a correction, and removes all versions. The older `apply-to` works too, also with MongooseIM's retraction by stanza ID. If the original is not found, the retraction is still delivered.</xmpp:note>
         <meerkat:feature>urn:xmpp:message-retract:1</meerkat:feature>
         <meerkat:feature>urn:xmpp:message-retract:1#tombstone</meerkat:feature>
       </xmpp:SupportedXep>
@@ -605,6 +616,7 @@
         <xmpp:xep rdf:resource="https://xmpp.org/extensions/xep-0430.html"/>
         <dc:title>Inbox</dc:title>
         <xmpp:version>0.2.0</xmpp:version>
+        <xmpp:note xml:lang="en">Also MongooseIM's protocol. Omits private messages in rooms. A room's unread count stops at 100. References are resolved among the latest 1,000 messages of a chat, and 100 of a room.</xmpp:note>
         <meerkat:feature>urn:xmpp:inbox:1</meerkat:feature>
       </xmpp:SupportedXep>
     </implements>
@@ -612,7 +624,7 @@
       <xmpp:SupportedXep>
         <xmpp:xep rdf:resource="https://xmpp.org/extensions/xep-0431.html"/>
         <dc:title>Full Text Search in MAM</dc:title>
-        <xmpp:note xml:lang="en">Off by default.</xmpp:note>
+        <xmpp:note xml:lang="en">Off by default. Also accepts the fields `full-text-search` and `fulltext`.</xmpp:note>
       </xmpp:SupportedXep>
     </implements>
     <implements>
@@ -620,6 +632,7 @@
         <xmpp:xep rdf:resource="https://xmpp.org/extensions/xep-0433.html"/>
         <dc:title>Extended Channel Search</dc:title>
         <xmpp:version>0.1.0</xmpp:version>
+        <xmpp:note xml:lang="en">Matches words in the name, the description and the JID. Results are sorted by JID.</xmpp:note>
         <meerkat:feature>urn:xmpp:channel-search:0:search</meerkat:feature>
       </xmpp:SupportedXep>
     </implements>
@@ -649,6 +662,7 @@
         <xmpp:xep rdf:resource="https://xmpp.org/extensions/xep-0452.html"/>
         <dc:title>MUC Mention Notifications</dc:title>
         <xmpp:version>0.2.2</xmpp:version>
+        <xmpp:note xml:lang="en">Sent to absent members if the room has `forwardmentions` set.</xmpp:note>
         <meerkat:feature>urn:xmpp:mmn:0</meerkat:feature>
       </xmpp:SupportedXep>
     </implements>
@@ -709,6 +723,7 @@
         <xmpp:xep rdf:resource="https://xmpp.org/extensions/xep-0490.html"/>
         <dc:title>Message Displayed Synchronization</dc:title>
         <xmpp:version>1.0.1</xmpp:version>
+        <xmpp:note xml:lang="en">A position that is older than the stored one is acknowledged, but neither stored nor sent to other devices.</xmpp:note>
         <meerkat:feature>urn:xmpp:mds:server-assist:0</meerkat:feature>
       </xmpp:SupportedXep>
     </implements>
@@ -717,7 +732,7 @@
         <xmpp:xep rdf:resource="https://xmpp.org/extensions/xep-0492.html"/>
         <dc:title>Chat notification settings</dc:title>
         <xmpp:version>0.2.0</xmpp:version>
-        <xmpp:note xml:lang="en">Applied to push notifications.</xmpp:note>
+        <xmpp:note xml:lang="en">Applied to push notifications. A mention is the nickname as a word in the first 1,000 characters, a reference, an explicit mention, a reply or any encrypted message. A setting for phones overrides the general one.</xmpp:note>
       </xmpp:SupportedXep>
     </implements>
     <implements>

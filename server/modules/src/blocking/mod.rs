@@ -4,6 +4,14 @@
 //! (delivery: blocked-before-saving), and each side sees the other as unavailable. Privacy lists
 //! (XEP-0016) share their data and their enforcement with the block list. Spam reports (XEP-0377)
 //! arrive in block requests.
+//!
+//! A block also hides earlier offline messages, the chat in the inbox, and PubSub items that name
+//! the blocked JID as their publisher. The blocked JID's invitations, requests for registration or
+//! voice, and changes to the user's PubSub subscriptions do not reach the user either.
+//!
+//! A session's active list replaces the default list for that session. Subscription requests, room
+//! invitations, push notifications, access to PEP nodes and IQs to the bare JID always follow the
+//! default list.
 
 mod filter;
 mod leaving;

@@ -1,4 +1,8 @@
 //! Brings one account's roster in line with its groups.
+//!
+//! Leaving a group removes only what the group has added. A contact that the user has named or
+//! filed stays in the roster without the group's subscription, and so is out of reach at the level
+//! `contacts`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

@@ -1,4 +1,8 @@
 //! Gives one account the affiliations and bookmarks (XEP-0402) for the rooms of its groups.
+//!
+//! Both are written once, so a user who leaves the room or is removed from it stays out. A member
+//! who can no longer enter loses the bookmark. `group addMember` restores both, but lifts no ban. A
+//! member who has become an admin or an owner stays one after leaving the group.
 
 use std::sync::Arc;
 

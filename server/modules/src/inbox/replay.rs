@@ -1,4 +1,8 @@
 //! One account's view of the end of a conversation: its last message and its unread ones.
+//!
+//! A stanza that refers to an earlier message acts on that message. A correction replaces the text
+//! of the last message, and counts as a new message if its original is not in the archive. A
+//! retracted message is no longer unread. Another party's markers and reactions have no effect.
 
 use meerkat_base::time::Millis;
 use meerkat_services::conversation::reference::Reference;

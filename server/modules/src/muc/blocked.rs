@@ -2,6 +2,12 @@
 //!
 //! A real JID counts only if the reader may see it. Otherwise a reader could identify an anonymous
 //! occupant by blocking its guesses.
+//!
+//! The inbox, forwarded mentions and push notifications for absent members use the real JID in
+//! every room, because anyone can make a user a member. A member can therefore test a guess through
+//! them. A user who has only registered a nick cannot.
+//!
+//! A retraction without text is never hidden, so that an operator's removal reaches the reader.
 
 use std::sync::Arc;
 

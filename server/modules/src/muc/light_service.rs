@@ -1,5 +1,9 @@
 //! Requests to the MUC Light service itself: listing an account's rooms, its MUC Light
 //! block list, and creating a room with a server-generated name.
+//!
+//! The service has the identity `conference/muclight` instead of `conference/text`, so that Pidgin
+//! and Movim do not offer it for XEP-0045 rooms, and refuses a XEP-0045 join. The resource of a JID
+//! in a request is ignored, because Smack leaves a room with its full JID.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -1,4 +1,8 @@
 //! One attempt to notify a device, and the handling of the push service's response.
+//!
+//! An XMPP push service reports a device as gone with `item-not-found`, `gone`, or
+//! `policy-violation` of type `cancel` (Monal). Temporary failures are retried for a day, with a
+//! backoff that ends early when the database or the quorum returns.
 
 use std::sync::Arc;
 use std::time::Duration;

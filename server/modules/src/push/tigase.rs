@@ -1,5 +1,13 @@
 //! Tigase's extensions of XEP-0357, which Siskin and Snikket for iOS use: reads them from
 //! `<enable/>`, and adds their elements to a notification. `filter.rs` applies the filters.
+//!
+//! With `encrypt`, a notification has the sender and the text, whatever `modules.push.content` is.
+//! With `jingle`, a call is marked as VoIP, and a missed call is an ordinary notification.
+//!
+//! The filter `ignore-unknown` silences senders and inviters outside the roster, and `muted` the
+//! listed JIDs. With `groupchat`, listed rooms notify always or on a mention. Other rooms are
+//! silent, except local ones of which the user has become a member, or whose switch the user has
+//! turned on, since the app sent its list.
 
 use aws_lc_rs::aead::{AES_128_GCM, Aad, LessSafeKey, Nonce, UnboundKey};
 use base64::Engine;

@@ -1,5 +1,10 @@
 //! The ways in which a stanza from another server can reach a user, and what is left of one that
 //! must pass although its sender may not write.
+//!
+//! Unavailable presence and cancellations of subscriptions always pass, without their text. A
+//! stranger who is not listed may also request public data such as OMEMO keys, and send headlines
+//! that hold only an event of a PubSub service or of OMEMO's nodes. These are neither stored nor
+//! pushed.
 
 use xmpp_core::{BareJid, ChildRef, Element, Jid, Kind, Payload, Stanza, StanzaError, Type, ns};
 

@@ -2,6 +2,10 @@
 //! that exceeds the limit. The count is stored with the account, so it holds across nodes.
 //!
 //! Any other account is looked up in the store once on each node, and then costs a bit test.
+//!
+//! A first contact is a message, a subscription request, a call, directed presence with a status, a
+//! private message in a room, an invitation, or adding a member to a room or a subscriber to a
+//! node. Joining a room, writing to all its occupants and empty OMEMO messages do not count.
 
 use std::sync::Arc;
 

@@ -1,5 +1,9 @@
 //! The feeds, gateways and rooms on other servers from which a user has asked to get messages. They
 //! write without a message from the user, so each request is stored with the account.
+//!
+//! Subscriptions and registrations are stored even while nothing is refused, so that they hold when
+//! the rules are turned on. A membership is stored at the first join after that. An account keeps
+//! its latest 1,000 records.
 
 use meerkat_router::Router;
 use meerkat_router::storable::FORWARDED_MENTIONS;

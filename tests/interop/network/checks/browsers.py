@@ -12,7 +12,7 @@ WEB_CLIENT = f'modules.web_client.path = "{os.environ["MEERKAT_TESTS_WEB_CLIENT"
 
 
 async def nginx(name, address, nodes):
-    """As docs/features/web.md has it. Uploads are in a folder here, and so go to one node."""
+    """As docs/configure/reverse-proxy.md has it. Uploads are in a folder here, and so go to one node."""
     (folder := lab.FOLDER / name).mkdir()
     pem = lab.certificate(name)
     (folder / "nginx.conf").write_text(f"""

@@ -15,7 +15,7 @@ use super::step::{Act, Block, Step, step};
 use super::{Failure, Line, Part, Scenario};
 
 /// Every scenario must cite its specification in a comment, using one of these markers.
-const SOURCES: &[&str] = &["RFC ", "XEP-", "delivery: ", "docs/"];
+const SOURCES: &[&str] = &["RFC ", "XEP-", "delivery: ", "docs/", "`server/"];
 
 pub fn parse(text: &str, file: &str) -> Result<Scenario, Failure> {
     let fail = |line: usize, text: &str, reason: String| Failure {

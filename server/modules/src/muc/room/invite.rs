@@ -1,5 +1,13 @@
 //! Mediated invitations (section 7.8.2). A direct invitation (XEP-0249) is an ordinary message
 //! between two accounts.
+//!
+//! All invitations in a message are validated before the first is sent, so one mistyped local JID
+//! refuses them all. A remote server reports an unknown JID later. The room then revokes the
+//! membership and passes the error to the inviter, if the invitation is among the latest ones,
+//! which it keeps in memory.
+//!
+//! Granting membership sends an invitation. Conversations sends another right afterwards, which is
+//! dropped unless it has a reason or a thread.
 
 use std::sync::Arc;
 

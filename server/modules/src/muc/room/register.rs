@@ -1,6 +1,10 @@
 //! Registration with a room, which reserves a nick (section 7.10), and its approval by an admin
 //! (section 9.9). Only the approval grants membership, because a member keeps its access when the
 //! room is closed, moderated, or bans the member's domain.
+//!
+//! The form also has Siskin's switch for push notifications. It notifies of every message while the
+//! user is not in the room. Where registering needs an approval, the switch is offered only to
+//! registered users, because Siskin submits the form unasked.
 
 use xmpp_core::forms::{self, Submitted, boolean_field, field, required, text_field, value};
 use xmpp_core::{BareJid, Element, StanzaError, Type, ns};

@@ -1,5 +1,8 @@
 //! Spreads a round's work over time, so that push takes a small share of a node however busy a room
 //! is.
+//!
+//! If several messages arrived during a round, the room then pauses three times as long as the
+//! round took, for at most 15 seconds.
 
 use std::sync::Arc;
 use std::time::Duration;
