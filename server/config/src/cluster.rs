@@ -13,8 +13,8 @@ pub const CLUSTER_PORT: u16 = 4369;
 settings! {
     /// Clustering. The nodes share a PostgreSQL database, or each has a copy of an SQLite database.
     /// They authenticate each other with a cookie or with certificates. If neither is set, the
-    /// server runs standalone. See docs/operate/cluster.md for the setup, and for the environment
-    /// variables that containers can use instead.
+    /// server runs standalone. See docs/operate/cluster.md for the setup, and
+    /// docs/operate/cluster-containers.md for the environment variables of containers.
     pub struct Cluster {
         /// The name of this node, as "NAME@HOST". Changing the name makes it a different node.
         /// Default: "meerkat@" followed by the short host name.
@@ -22,7 +22,8 @@ settings! {
         /// The address and port to listen on for connections from other nodes.
         restart listen: SocketAddr = SocketAddr::new(std::net::IpAddr::V4(Ipv4Addr::UNSPECIFIED), CLUSTER_PORT);
         /// The address that other nodes connect to, as "HOST:PORT". Default: the host of `node` and
-        /// the port of `listen`.
+        /// the port of `listen`. If several nodes on SQLite change their addresses at once, also
+        /// update `seeds`, so that they find each other.
         restart advertise: Option<HostPort> = None, like "\"meerkat-0.example.com:4369\"";
         /// The nodes to contact at startup, as "NAME@HOST:PORT" or "HOST:PORT". Nodes that are
         /// registered in the database are also tried.
@@ -33,7 +34,8 @@ settings! {
         /// The shared secret that authenticates cluster nodes. It is never transmitted.
         restart cookie: Option<Secret> = None, like "\"...\"";
         /// The PEM file of the CA that issued the certificates of all nodes. Certificates are an
-        /// alternative to `cookie`; create them with `meerkatctl cluster certificate`.
+        /// alternative to `cookie`, and cannot be combined with it. Create them with
+        /// `meerkatctl cluster certificate`. No node needs the CA's private key.
         restart ca: Option<PathBuf> = None, like "\"/etc/meerkat/cluster/ca.crt\"";
         /// The PEM file with this node's certificate, which must be valid for the host of `node`.
         restart certificate: Option<PathBuf> = None, like "\"/etc/meerkat/cluster/node.crt\"";
@@ -56,13 +58,17 @@ settings! {
         /// The time after which a voter that is down is replaced by another node.
         restart replace_voter_seconds: u32 = 30, in 1..=86_400;
         /// The growth of the Raft log that triggers a snapshot and log compaction. If the last
-        /// snapshot is larger, its size applies instead.
+        /// snapshot is larger, its size applies instead. A node also keeps the last minute of the
+        /// log, up to the same size. One that has missed more may have to load the leader's
+        /// snapshot, and needs memory for two session tables while it does.
         restart snapshot_bytes: u64 = 32 << 20, in 64 << 10..=1 << 30;
         /// In a cluster on SQLite, the amount of the Raft log that is kept, for up to a day, for
         /// nodes that are down. A node that has missed more fetches a copy of the database.
         restart log_keep_bytes: u64 = 256 << 20, in 64 << 10..=1 << 36;
         /// In a cluster on SQLite, the interval at which the nodes compare their copies of the
-        /// database in the background. With "none", only `meerkatctl db check` compares them.
+        /// database in the background. With "none", only `meerkatctl db check` compares them. Each
+        /// node reads its whole database, and its write-ahead log grows meanwhile. It cancels the
+        /// scan if that log exceeds the free disk space, or both 1 GiB and the database's size.
         now compare_seconds: Limit = Limit::AtMost(86_400), in 1..=31_536_000;
     }
 }

@@ -18,8 +18,10 @@ settings! {
     pub struct Limits {
         /// The memory budget of the process, near which the server sheds load. "auto" uses the
         /// memory limit of its cgroup (a container's limit, or systemd's MemoryMax or MemoryHigh),
-        /// and no budget if there is none. A number limits the resident set size, and "none"
-        /// disables the budget. See docs/operate/overload.md.
+        /// and no budget if there is none. The lowest of nested limits applies, less what other
+        /// processes and tmpfs use of it. Kernel memory counts against it, and with version 2 of
+        /// cgroups so do socket buffers; the page cache does not. A number limits the resident set
+        /// size, and "none" disables the budget. See docs/operate/overload.md.
         now memory_bytes: MemoryBudget = MemoryBudget::Auto, in 1 << 20..=1 << 50;
         /// The maximum number of concurrent connections.
         now connections: u32 = 100_000, in 1..=100_000_000;

@@ -39,8 +39,8 @@ settings! {
         section outbox: OutboxSettings = OutboxSettings::default();
         /// Clustering. The nodes replicate their SQLite database or share a PostgreSQL database, and
         /// authenticate each other with a cookie or with certificates. If neither is set, the server
-        /// runs standalone. See docs/operate/cluster.md for the setup, and for the environment
-        /// variables that containers can use instead.
+        /// runs standalone. See docs/operate/cluster.md for the setup, and
+        /// docs/operate/cluster-containers.md for the environment variables of containers.
         section cluster: Cluster = Cluster::default();
         /// Stanza tracing with OpenTelemetry. See docs/operate/tracing.md.
         section tracing: Tracing = Tracing::default();

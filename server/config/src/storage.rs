@@ -179,6 +179,9 @@ settings! {
     /// Daily backups of the SQLite database and its files.
     pub struct BackupSettings {
         /// The directory in which the server creates a backup every day. If unset, it creates none.
+        /// Each date in UTC gets one, at midnight or a minute after the start. Backups share their
+        /// uploads through hard links. A backup fails, and the old ones stay, if all accounts have
+        /// disappeared, or unless 1 GiB (or 5% of a smaller disk) remains free.
         now path: Option<PathBuf> = None, like "\"/var/backups/meerkat/daily\"";
         /// The number of daily backups to keep.
         now keep: u32 = 7, in 1..=3_650;

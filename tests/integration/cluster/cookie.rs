@@ -1,4 +1,4 @@
-//! Changing the cookie (docs/operate/cluster.md, "Changing the cookie").
+//! Changing the cookie (docs/operate/cluster.md, "The cookie").
 
 use meerkat_tests::client::BlockingClient;
 use meerkat_tests::process::cluster::{ProcessCluster, stop, until, up};

@@ -1,5 +1,5 @@
 //! A node's data directory is rolled back together with its machine or volume
-//! (docs/operate/cluster.md, "Names, ids and disks").
+//! (docs/operate/disaster-recovery.md).
 
 use std::process::Command;
 

@@ -5,6 +5,9 @@
 //!   measure                 decide  `-> MemoryPressure    listeners, readers, backlogs, archives
 //! ```
 //!
+//! The budget is never derived from physical memory, because the server cannot know how much of it
+//! the database and other programs need.
+//!
 //! The monitor has its own thread, because a flood also delays the runtime's timers.
 
 mod budget;
