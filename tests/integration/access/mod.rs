@@ -1,6 +1,6 @@
-//! A model-based test of access (docs/SECURITY.md). Random events happen to a few accounts, rooms
-//! and domains. After each, the server must agree with a model about who may log in, read and
-//! write.
+//! A model-based test of access (tests/integration/access/README.md). Random events happen to a few
+//! accounts, rooms and domains. After each, the server must agree with a model about who may log
+//! in, read and write.
 //!
 //! | Variable | Effect |
 //! |---|---|

@@ -55,8 +55,10 @@ fn cited_promises_exist_and_every_promise_is_cited() {
 
 #[test]
 fn each_end_of_access_names_tests_that_exist() {
-    let page = fs::read_to_string(root().join("docs/SECURITY.md")).expect("docs/SECURITY.md");
-    let (_, table) = page.split_once("| Result | Test |\n").expect("the table");
+    let path = "tests/integration/access/README.md";
+    let page = fs::read_to_string(root().join(path)).expect(path);
+    let tables: Vec<&str> = page.split("| Result | Test |\n").skip(1).collect();
+    assert!(!tables.is_empty(), "{path} has no table of tests");
     let sources = texts(&["rs", "py", "scenario"]);
     let mut scenarios = Vec::new();
     let mut functions = HashSet::new();
@@ -73,7 +75,10 @@ fn each_end_of_access_names_tests_that_exist() {
             .any(|found| found.starts_with(start) && found.ends_with(end)),
         None => scenarios.contains(&name) || functions.contains(name),
     };
-    for row in table.lines().skip(1).take_while(|row| !row.is_empty()) {
+    let rows = tables
+        .into_iter()
+        .flat_map(|table| table.lines().skip(1).take_while(|row| !row.is_empty()));
+    for row in rows {
         let cell = row.rsplit('|').nth(1).expect("a last column");
         for name in cell.split(',').map(|name| name.trim().trim_matches('`')) {
             assert!(exists(name), "no test is named {name:?}: {row}");

@@ -158,7 +158,7 @@ impl Run {
         (user, event)
     }
 
-    /// Applies the table of docs/SECURITY.md.
+    /// Applies the table of tests/integration/access/README.md.
     fn record(&mut self, user: User, event: Event) {
         self.banned.retain(|other| *other != user);
         self.banned.extend((event == Event::Ban).then_some(user));
