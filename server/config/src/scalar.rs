@@ -478,7 +478,7 @@ from_text! {
     DomainPattern: "a domain name, or \"*.\" followed by a domain name",
     DelegatedNamespace: "a namespace, optionally followed by attribute names",
     LogFilter: "a log target and a level, such as \"meerkat_transport::c2s=debug\"",
-    Uri: "a URI, such as \"mailto:abuse@example.com\"",
+    Uri: "a URI with a scheme",
     Broker: "a host and a port, such as \"127.0.0.1:19094\"",
     NodeName: "a node name, such as \"meerkat@meerkat-0\"",
     HostPort: "a host with or without a port, such as \"meerkat-0:4369\"",

@@ -227,8 +227,8 @@ fn malformed_values_are_reported() {
             "m.toml:7: listen.c2s[0].max_connections: must be an integer without quotes or a unit, or \"none\"",
             "m.toml:8: listen.c2s[0].tls: must be one of \"starttls\", \"starttls-optional\", \"direct\", \"none\", not \
              true or false",
-            "m.toml:10: modules.contact.abuse[0]: must be a URI, such as \"mailto:abuse@example.com\"",
-            "m.toml:10: modules.contact.abuse[1]: must be a URI, such as \"mailto:abuse@example.com\", not a number",
+            "m.toml:10: modules.contact.abuse[0]: must be a URI with a scheme",
+            "m.toml:10: modules.contact.abuse[1]: must be a URI with a scheme, not a number",
             "m.toml:12: auth.mechanisms[0]: \"PLAN\" is not one of \"SCRAM-SHA-512-PLUS\", \"SCRAM-SHA-256-PLUS\", \
              \"SCRAM-SHA-1-PLUS\", \"SCRAM-SHA-512\", \"SCRAM-SHA-256\", \"SCRAM-SHA-1\", \"PLAIN\"; the nearest is \
              \"PLAIN\"",
