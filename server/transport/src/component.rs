@@ -2,6 +2,9 @@
 //!
 //! Each connection has its own route. All connections of one component share an account, so that
 //! one can take over the stanzas that another left unconfirmed.
+//!
+//! A stanza with a malformed JID, or without `to`, gets an error, and the stream stays open. The
+//! error comes from the valid part of `to`, or else from the served domain.
 
 use std::convert::Infallible;
 use std::sync::Arc;

@@ -6,6 +6,9 @@
 //! ```
 //!
 //! Every wait for S3 is limited by `storage.s3.wait_seconds`.
+//!
+//! Because of the copy, a second PUT to a used slot succeeds at S3, but does not change the file
+//! that is served.
 
 mod bucket;
 mod connection;

@@ -1,5 +1,9 @@
 //! The schedule of orders. The delays stay within Let's Encrypt's rate limits: five failed
 //! validations per name and hour, and five certificates for one set of names per week.
+//!
+//! The backoff is stored, so a server that restarts in a loop stays within them too. `certificate
+//! renew` and a change of `[tls.acme]` end it, unless four validations of a name have failed within
+//! an hour.
 
 use std::ops::Range;
 

@@ -2,6 +2,10 @@
 //!
 //! A device's item contains no secret. A token is an HMAC of the item's nonce, under a key that is
 //! not in the database.
+//!
+//! A push registration of a client without SASL2 is listed and revoked like a device, with an ID
+//! that starts with `push/`. If two devices have chosen the same resource, revoking either one ends
+//! that resource's session and push registration.
 
 pub mod push;
 mod record;

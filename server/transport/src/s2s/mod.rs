@@ -5,6 +5,10 @@
 //!                        `--------- attaches the route --+-> stream <-> socket
 //! router <------------------------------------ accept --'
 //! ```
+//!
+//! An internationalized domain is addressed in Unicode. If its server answers `host-unknown`, or
+//! introduces itself in A-labels, that stream uses A-labels; clients always see the Unicode form.
+//! The host-meta documents of other servers (XEP-0487) are not read.
 
 mod accept;
 mod connect;

@@ -1,4 +1,8 @@
 //! Reads the CAs and the revocation lists for client certificates.
+//!
+//! A list that is dated in the future revokes at once, but replaces the previous one only at its
+//! date. Without a previous one, logins fail until then. A damaged file, or one with an older list,
+//! is refused as a whole.
 
 use std::collections::{HashMap, HashSet};
 use std::path::{Path, PathBuf};
