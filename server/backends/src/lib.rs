@@ -11,6 +11,10 @@
 //!
 //! [`maintenance`] supports the `db` and `doctor` commands. The in-memory store and the blob store
 //! on disk need no driver, and are in `meerkat_storage`.
+//!
+//! `sql` declares every table, and has the reads and writes that SQLite and PostgreSQL share. Each
+//! database adds its `Dialect`, its way to load and store roster rows (`Engine`), and its own
+//! messages, outbox, leases and node registry.
 
 #![warn(missing_docs)]
 

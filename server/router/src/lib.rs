@@ -8,6 +8,19 @@
 //!
 //! The methods of [`Router`] are this pipeline. [`Router::peers`] leads to the other nodes of the
 //! cluster, and [`Router::federation`] to remote servers and components.
+//!
+//! | Module | Contents |
+//! |---|---|
+//! | `access` | A session's credentials; closing or verifying an account's sessions on all nodes |
+//! | `account_cache` | The account data that routing needs, in memory and in Redis |
+//! | `boundary`, `reach` | The authority of a stanza, and the boundaries that apply to it |
+//! | `deferred_writes` | Letting receipts, markers, read positions and logouts share a commit |
+//! | `hooks` | The traits that modules implement, and their registry |
+//! | `missed_errors` | Storing the errors of messages whose sessions did not acknowledge them |
+//! | `observer` | Sessions without a client, through which an operator watches an account |
+//! | `removal` | Replacing removed messages with tombstones when they leave a queue |
+//! | `session` | A session's mailbox, its acknowledgements, and its transfer to another node |
+//! | `shared` | Data that belongs to no user, and each node's copy of it |
 
 #![warn(missing_docs)]
 
