@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
-"""Runs docs/install/debian.md as written, on a clean Debian in a network with its own DNS and ACME CA.
+"""Runs the installation guides as written, on a clean Debian in a network with its own DNS and ACME CA.
+
+The pages are docs/getting-started/family.md, docs/install/debian.md and docs/install/network.md.
 
     tests/deploy/guides/install.py [SCENARIO...]
     tests/deploy/guides/install.py --prepare       only downloads what the scenarios need

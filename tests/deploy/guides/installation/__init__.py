@@ -1,1 +1,1 @@
-"""The test of docs/install/debian.md; tests/deploy/guides/install.py starts it."""
+"""The test of the installation guides; tests/deploy/guides/install.py starts it."""

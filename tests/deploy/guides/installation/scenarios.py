@@ -1,4 +1,4 @@
-"""The ways through docs/install/debian.md, each on a fresh machine. Arguments: ROOT RELEASE [SCENARIO...]."""
+"""The ways through the installation guides, each on a fresh machine. Arguments: ROOT RELEASE [SCENARIO...]."""
 import asyncio
 import contextlib
 import json
@@ -17,17 +17,17 @@ from servers import Prosody
 
 from . import internet, users
 from .internet import records_in
-from .machine import ADDRESS, GATEWAY, Machine
-from .paths import BUILD, PAGE
+from .machine import ADDRESS, COMMAND_SECONDS, GATEWAY, Machine
+from .paths import BUILD, FAMILY_PAGE, NETWORK_PAGE, PAGE
 
-INSTALL, SETUP, RECORDS = "1. Install the package", "2. Run setup", "3. Create the DNS records"
-PORTS, ACCOUNTS, WEB_SITE = "Ports and firewall", "Accounts", "A domain that has a web site"
+INSTALL, SETUP, WEB_SITE = "Install the package", "Run setup", "A domain that has a web site"
 CERTBOT, CERTBOT_DNS, CONFIGURE = "Get a certificate with certbot", "Use the DNS challenge", "Write the configuration"
-DOMAIN_URL, HOST_URL = "https://example.org", "https://xmpp.example.org"
+HOST = "xmpp.example.org"
+DOMAIN_URL, HOST_URL = "https://example.org", f"https://{HOST}"
 INVITATION = re.compile(r"(https://\S+)/invite/#(\S+)")
 # These depend on the machine that runs the test.
 RESOURCE_CHECKS = {"disk", "memory", "limits"}
-GUIDE = Guide(PAGE)
+GUIDE, FAMILY, NETWORK = Guide(PAGE), Guide(FAMILY_PAGE), Guide(NETWORK_PAGE)
 
 
 @dataclass
@@ -41,19 +41,23 @@ class World:
         """Runs the shell blocks of a section. Returns the output of each."""
         return [await self.machine.run(block.script) for block in GUIDE.take(section, "sh")]
 
-    async def install(self, without_port=None):
+    def open_firewall(self, without_port=None):
         self.ports = [port for port in firewall_ports() if port != ("tcp", without_port)]
         self.machine.open_only(self.ports)
+
+    async def install(self, without_port=None):
+        self.open_firewall(without_port)
         (output,) = await self.run(INSTALL)
         assert "meerkatctl setup" in output, output
 
-    async def set_up(self, command, documented_records):
+    async def set_up(self, command, documented_records, asks_audience=True):
         """Accepts the terms, and creates the printed records while setup waits. Returns its output."""
         terminal = self.machine.start(command)
         await terminal.expect(r"\[y/N\]")
         terminal.type("y")
-        await terminal.expect(r"\[F/p\]")
-        terminal.type("f")
+        if asks_audience:
+            await terminal.expect(r"\[F/p\]")
+            terminal.type("f")
         await terminal.expect("Waiting for DNS")
         printed = records_in(terminal.text)
         assert sorted(printed) == sorted(documented_records), f"the guide shows other records than\n{terminal.text}"
@@ -105,7 +109,7 @@ class World:
 
 
 def firewall_ports():
-    (block,) = GUIDE.take(PORTS, "sh")
+    (block,) = NETWORK.take("Ports")
     return [(kind, port) for ports, kind in re.findall(r"(\S+)/(tcp|udp)", block.script) for port in ports.split(",")]
 
 
@@ -114,8 +118,10 @@ def printed_ports(output):
     return [(kind, port.replace("-", ":")) for kind, text in sections for port in re.findall(r"(?m)^  ([\d-]+) ", text)]
 
 
-def documented_records(section):
-    return [record for block in GUIDE.take(section, "text") for record in records_in(block.text)]
+def documented_records(host=users.DOMAIN):
+    """The page shows the records for a server at the domain's own address. Another host replaces that name where it stands alone."""
+    (block,) = NETWORK.take("DNS records")
+    return records_in(re.sub(rf"(?<!\S){re.escape(users.DOMAIN)}\.", f"{host}.", block.text))
 
 
 def assert_shown(blocks, output):
@@ -135,29 +141,82 @@ async def served_certificate():
     return serial
 
 
-async def three_steps(world):
+async def family(world):
+    """Every block of the short path, in order."""
+    machine = world.machine
+    world.open_firewall()
+    install, printed = FAMILY.take("1. Install the server")
+    output = await world.set_up(install.script, documented_records(), asks_audience=False)
+    assert_shown([printed, *FAMILY.take("2. Create the DNS records")], output)
+    assert users.decode_qr_code(output) == INVITATION.search(output)[0]
+    admin = await world.accept_invitation(output, DOMAIN_URL)
+    await users.loads_web_client(DOMAIN_URL)
+
+    (invite,) = FAMILY.take("4. Invite a relative")
+    output = await machine.run(invite.script)
+    link = INVITATION.search(output)
+    assert users.decode_qr_code(output) == link[0]
+    assert await users.redeem(link[2], "juliet") is None
+    await users.fetch(f"{DOMAIN_URL}/admin/")
+    await users.chat_as_contacts(admin, await users.log_in("juliet"))
+
+    (doctor,) = FAMILY.take("6. Check the server")
+    await machine.run(doctor.script)
+    await world.doctor_is_content()
+
+    (backups,) = FAMILY.take("7. Keep the backups safe")
+    await lab.until(lambda: any(machine.root.glob("var/backups/meerkat/daily/meerkat-*")), "the first backup", COMMAND_SECONDS)
+    assert re.search(r"meerkat-\d{4}-\d\d-\d\d", await machine.run(backups.script))
+    print(machine.transcript())
+    FAMILY.assert_covered()
+    await uninstall(world)
+
+
+async def uninstall(world):
+    """Starts from a server that has accounts and a backup."""
+    machine = world.machine
+    remove, purge, clean_up = GUIDE.take("Uninstall")
+    paths = ["etc/meerkat/meerkat.toml", "var/lib/meerkat", "var/backups/meerkat/daily"]
+
+    async def confirm(block):
+        """Returns the paths that remain."""
+        terminal = machine.start(block.script)
+        await terminal.expect(r"\[Y/n\]")
+        terminal.type("y")
+        await terminal.finish()
+        assert not machine.as_root("ps -C meerkat -o pid= || true"), "the server still runs"
+        return [path for path in paths if (machine.root / path).exists()]
+
+    assert await confirm(remove) == paths
+    await world.run(INSTALL)
+    await machine.run("sudo meerkatctl started")
+    await users.log_in("juliet")
+    assert await confirm(purge) == ["var/backups/meerkat/daily"]
+    await machine.run(clean_up.script)
+    left = machine.as_root("getent passwd meerkat; getent group meerkat; find /etc /usr /var/lib /var/backups -xdev -name meerkat")
+    assert not left, left
+
+
+async def package(world):
     machine = world.machine
     await world.install()
     (setup,) = GUIDE.take(SETUP, "sh")
-    output = await world.set_up(setup.script, documented_records(SETUP))
-    assert_shown([*GUIDE.take(SETUP, "text"), *GUIDE.take(RECORDS, "text")], output)
-    assert users.decode_qr_code(output) == INVITATION.search(output)[0]
+    output = await world.set_up(setup.script, documented_records())
     admin = await world.accept_invitation(output, DOMAIN_URL)
-    message = await users.first_message(admin)
-    print(f"{machine.transcript()}\nThe client of admin@example.org received: {message}")
-    print(f"Commands from a clean Debian to the first message: {len(machine.terminals)}\n")
+    await users.first_message(admin)
     await world.everything_works(admin, DOMAIN_URL)
 
-    invite, register, doctor = GUIDE.take(ACCOUNTS, "sh") + GUIDE.take("Check the installation", "sh")
-    assert await users.redeem(INVITATION.search(await machine.run(invite.script))[2], "romeo") is None
-    terminal = machine.start(register.script)
+    terminal = machine.start("sudo meerkatctl account registerUser --username juliet")
     for prompt in ("Password:", "Retype password:"):
         await terminal.expect(prompt)
         terminal.type(users.PASSWORD)
     await terminal.finish()
     await users.log_in("juliet")
-    await machine.run(doctor.script)
     assert "127.0.0.1" in machine.as_root("grep -A 1 listen.metrics /etc/meerkat/meerkat.toml")
+
+    (shared_port,) = NETWORK.take("Port 443")
+    machine.write("/etc/meerkat/shared-port.toml", shared_port.text)
+    await machine.run("sudo meerkat --check --config /etc/meerkat/shared-port.toml")
 
     # Neither a second run nor a restart orders another certificate.
     serial = await served_certificate()
@@ -171,7 +230,7 @@ async def web_site(world):
     await internet.start_web_site(world.zone, redirect.text)
     await world.install()
     (setup,) = GUIDE.take(WEB_SITE, "sh")
-    output = await world.set_up(setup.script, documented_records(WEB_SITE))
+    output = await world.set_up(setup.script, documented_records(HOST))
     await world.everything_works(await world.accept_invitation(output, HOST_URL), HOST_URL)
 
 
@@ -179,7 +238,7 @@ async def dns_hook(world):
     await internet.start_web_site(world.zone)
     await world.install(without_port="80")
     (setup,) = GUIDE.take(WEB_SITE, "sh")
-    output = await world.set_up(f"{setup.script.strip()} --dns-hook http://{internet.PROVIDER}", documented_records(WEB_SITE))
+    output = await world.set_up(f"{setup.script.strip()} --dns-hook http://{internet.PROVIDER}", documented_records(HOST))
     await users.first_message(await world.accept_invitation(output, HOST_URL))
     await world.doctor_is_content()
 
@@ -207,7 +266,7 @@ async def archive(world):
 async def certbot(world):
     machine = world.machine
     await world.install()
-    world.zone.add(documented_records(SETUP))
+    world.zone.add(documented_records())
     await world.run(CERTBOT)
     (settings,) = GUIDE.take(CONFIGURE, "toml")
     output = await world.configure_by_hand(re.sub(r"(?m)^http_url.*\n", "", settings.text))
@@ -233,7 +292,7 @@ async def certbot(world):
 async def certbot_dns(world):
     await internet.start_web_site(world.zone)
     await world.install()
-    world.zone.add(documented_records(WEB_SITE))
+    world.zone.add(documented_records(HOST))
     # The operator's script for the provider's API.
     world.machine.write("/usr/local/sbin/add-acme-record", f"""#!/usr/bin/python3
 import json, os, urllib.request
@@ -256,8 +315,8 @@ urllib.request.urlopen("http://{internet.PROVIDER}/present", json.dumps(challeng
 
 
 # Each with the name that /etc/hosts gives to the machine.
-SCENARIOS = {three_steps: "example.org", web_site: "xmpp.example.org", dns_hook: "xmpp.example.org", archive: "example.org",
-             certbot: "example.org", certbot_dns: "xmpp.example.org"}
+SCENARIOS = {family: users.DOMAIN, package: users.DOMAIN, web_site: HOST, dns_hook: HOST, archive: users.DOMAIN,
+             certbot: users.DOMAIN, certbot_dns: HOST}
 
 
 async def run_scenario(runner, scenario, template, release, zone):
@@ -292,6 +351,7 @@ async def main(template, release, *names):
         print(f"not run: {tools.place}: the build tools are installed already")
         GUIDE.skip("Build only the binaries", "it compiles the project from a remote repository")
         GUIDE.assert_covered()
+        NETWORK.assert_covered()
     # tests/deploy/guides/run prints the totals, in which this guide is one test.
     return int(runner.failed > 0)
 

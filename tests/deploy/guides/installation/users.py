@@ -80,6 +80,15 @@ async def first_message(party):
     return await party.expect("<body>Hello, example.org")
 
 
+async def chat_as_contacts(one, other):
+    """Each must have the other in the roster already, without a subscription request."""
+    for sender, recipient in ((one, other), (other, one)):
+        await sender.xmpp.get_roster()
+        assert sender.xmpp.client_roster[recipient.jid]["subscription"] == "both", sender.xmpp.client_roster
+        sender.send(f"<message to='{recipient.jid}' type='chat'><body>From {sender.jid}</body></message>")
+        await recipient.expect(f"<body>From {sender.jid}")
+
+
 async def join(party, room, nick):
     party.send(f"<presence to='{room}/{nick}'><x xmlns='{MUC}'/></presence>")
     await party.expect(f"from='{room}/{nick}'", "code='110'")
