@@ -1,5 +1,6 @@
 # A cluster of three Meerkat nodes with all the services that it can use. In this directory, run `./create-env`, then
-# `docker compose up -d`. See docs/install/compose.md. The file must stay valid for docker-compose 1.29.
+# `docker compose up -d`. See docs/install/docker.md. The file must stay valid for docker-compose 1.29.
+# To run only one node, add `--scale meerkat-2=0 --scale meerkat-3=0`, and delete the others from monitoring/prometheus.yml.
 
 x-service: &service
   restart: unless-stopped

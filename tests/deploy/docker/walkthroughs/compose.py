@@ -1,4 +1,4 @@
-"""docs/install/compose.md, on one stack."""
+"""The Compose sections of docs/install/docker.md, and the commands in docker/host.toml, on one stack."""
 import json
 import re
 import secrets
@@ -8,14 +8,15 @@ import socket
 import subprocess
 import urllib.request
 
-from guide import Guide
-from harness import images, users
+from harness import users
 from harness.docker import docker
-from harness.internet import ACME_DIRECTORY
+from harness.internet import ACME_DIRECTORY, MACHINE
 from harness.users import PASSWORD
 from harness.workstation import run_with_password
 from meerkat_tests.waiting import retry
 from prometheus import Prometheus
+
+from .page import compose_sections
 
 DOMAIN = "example.org"
 NODES = ["meerkat-1", "meerkat-2", "meerkat-3"]
@@ -34,7 +35,7 @@ REFUSED = [
 
 class ComposeGuide:
     def __init__(self, workstation, terminal, internet):
-        self.guide = Guide(images.REPOSITORY / "docs/install/compose.md")
+        self.guide = compose_sections()
         self.workstation, self.terminal, self.internet = workstation, terminal, internet
         self.settings = workstation.checkout / "docker/.env"
 
@@ -60,7 +61,8 @@ class ComposeGuide:
         return re.findall(f"(?m)^{name}=(.*)", self.settings.read_text())[-1]
 
     def create_settings(self):
-        self.run("Create the settings")
+        create, _start = self.guide.take("Compose")
+        self.terminal.run(create.script)
         created = self.settings.read_text()
         assert self.setting("ENVIRONMENT") == "production"
         assert len(set(re.findall(r"(?m)=[0-9a-f]{48}$", created))) == 5, "the passwords are not five different random ones"
@@ -85,9 +87,9 @@ class ComposeGuide:
             assert not docker("ps", "--quiet"), f"a service runs with {settings}"
 
     def server_on_the_host(self):
-        [block] = self.guide.take("A server on the host")
+        commands = re.findall(r"(?m)^#   (.*\n)", self.settings.with_name("host.toml").read_text())
         with self.workstation.open_terminal() as server:
-            server.start(f"cd docker\n{block.script}")
+            server.start("".join(["cd docker\n", *commands]))
             server.expect("serves localhost")
             ctl = "meerkatctl --socket ../meerkat-data/ctl.sock"
             self.terminal.run(f"{ctl} started --timeout 120")
@@ -99,8 +101,8 @@ class ComposeGuide:
             server.finish()
 
     def start(self):
-        [block] = self.guide.take("Start")
-        output = run_with_password(self.terminal, block)
+        _create, start = self.guide.take("Compose")
+        output = run_with_password(self.terminal, start)
         assert len(re.findall(r"(?m)^meerkat@meerkat-\d +\w+, up", output)) == 3, output
         assert "pull access denied" not in output and "Pulling" not in output, output
         assert "naming to docker.io/library/meerkat" in output and not re.search("Building meerkat-[23]", output), output
@@ -121,12 +123,12 @@ class ComposeGuide:
         assert len(list(self.workstation.checkout.glob("compose-data/minio/meerkat/uploads/*/xl.meta"))) == 4
 
     def monitoring(self):
-        start, restart = self.guide.take("Monitoring", "sh")
+        [start] = self.guide.take("Monitoring", "sh")
         [receivers] = self.guide.take("Monitoring", "yaml")
         self.terminal.run(start.script)
         config = self.settings.with_name("monitoring") / "alertmanager.yml"
         config.write_text(re.sub(r"(?ms)^receivers:.*?\n\n", f"{receivers.text}\n", config.read_text()))
-        self.terminal.run(restart.script)
+        self.terminal.run("docker compose --profile monitoring restart alertmanager")
         assert "webhook_configs" in retry(lambda: alertmanager("status"), "Alertmanager")["config"]["original"]
         Prometheus("http://localhost:19091").wait_for("count(up == 1) == 6")
         assert "grafana" in docker("ps", "--filter", "status=running", "--format", "{{.Names}}")
@@ -140,7 +142,9 @@ class ComposeGuide:
         assert [alert["labels"]["instance"] for alert in alerts] == ["meerkat-1:9100"], alerts
 
     def kafka_login(self):
-        assert "meerkat.message.accepted" in self.run("Kafka login")
+        with self.settings.open("a") as settings:
+            settings.write(f"KAFKA_USERNAME=meerkat\nKAFKA_PASSWORD={secrets.token_hex(24)}\n")
+        self.terminal.run("docker compose up -d")
         self.wait_for_nodes()
         assert_publishes_events("romeo", "juliet", kafka_options=login(self.setting("KAFKA_PASSWORD")))
         for options in ([], login("wrong")):
@@ -150,8 +154,9 @@ class ComposeGuide:
             settings.write(f"KAFKA_PASSWORD='{SPECIAL_PASSWORD}'\n")
 
     def real_domain(self):
-        records, configure, apply = self.guide.take("A real domain")
-        self.internet.publish(records.text)
+        configure, apply = self.guide.take("Serve a domain with Compose")
+        aliases = "".join(f"{service}.{DOMAIN}. 3600 IN CNAME {DOMAIN}.\n" for service in ("conference", "pubsub"))
+        self.internet.publish(f"{DOMAIN}. 3600 IN A {MACHINE}\n{aliases}")
         self.terminal.run(configure.script)
         member = self.workstation.checkout / "compose-data/member"
         shutil.copy(self.internet.acme_ca, member)
@@ -175,13 +180,15 @@ class ComposeGuide:
         assert_publishes_events("romeo", "admin", domain=DOMAIN, kafka_options=login(SPECIAL_PASSWORD))
 
     def upgrade(self):
-        self.run("Upgrade")
+        upgrade, _stop = self.guide.take("Upgrade or stop the stack")
+        self.terminal.run(upgrade.script)
         assert users.certificate(DOMAIN, 5223, self.internet.root_ca) == self.certificate
         self.upload.assert_served(ca=self.internet.root_ca)
         self.ctl("meerkat-2", "doctor")
 
     def stop(self):
-        self.run("Stop")
+        _upgrade, stop = self.guide.take("Upgrade or stop the stack")
+        self.terminal.run(stop.script)
         assert not docker("ps", "--all", "--quiet")
 
     def never_builds_another_image(self):

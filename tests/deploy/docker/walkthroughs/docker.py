@@ -1,9 +1,8 @@
-"""docs/install/docker.md, from top to bottom."""
+"""docs/install/docker.md, from top to bottom, except for the Compose stack."""
 import re
 import tarfile
 import urllib.request
 
-from guide import Guide
 from harness import images, users
 from harness.client import Client
 from harness.docker import Container, docker
@@ -11,20 +10,22 @@ from harness.internet import MACHINE
 from harness.users import PASSWORD
 from harness.workstation import ACME_CA, run_with_password
 
+from .page import container_sections
+
 DOMAIN = "example.org"
 RECORD = re.compile(r"(?m)^ *(\S+\.\s+\d+\s+IN\s.*)$")
 
 
 class DockerGuide:
     def __init__(self, workstation, terminal, internet):
-        self.guide = Guide(images.REPOSITORY / "docs/install/docker.md")
+        self.guide = container_sections()
         self.checkout, self.terminal, self.internet = workstation.checkout, terminal, internet
         self.server = Container("meerkat", "meerkat")
         self.ca = internet.root_ca
 
     def steps(self):
         return [self.build, self.try_it, self.real_domain, self.backup_and_restore, self.upgrade, self.configuration,
-                self.postgresql, self.cluster, self.rolling_upgrade, self.another_user]
+                self.another_user, self.cluster, self.rolling_upgrade]
 
     def run(self, section):
         return "".join(self.terminal.run(block.script) for block in self.guide.take(section))
@@ -63,19 +64,16 @@ class DockerGuide:
         assert users.certificate(DOMAIN, 5270, self.ca, f"conference.{DOMAIN}") == self.certificate
 
     def backup_and_restore(self):
-        to_file, to_volume, restore, configuration = self.guide.take("Backup and restore")
-        self.terminal.run(to_file.script)
+        backup, restore = self.guide.take("Backup and restore")
+        self.terminal.run(backup.script)
         with tarfile.open(self.checkout / "meerkat-backup.tar") as archive:
             assert any(name.endswith("meerkat.db") for name in archive.getnames()), archive.getnames()
-        self.terminal.run(to_volume.script)
-        assert docker("run", "--rm", "--volume", "backups:/backups", images.BASE, "find", "/backups", "-name", "meerkat.db")
+        assert DOMAIN in (self.checkout / "meerkat-backup.toml").read_text()
         register(self.server, "tybalt", DOMAIN)
         self.terminal.run(restore.script)
         accounts = self.server.ctl("account", "listUsers", "--domain", DOMAIN)
         assert "romeo" in accounts and "tybalt" not in accounts, accounts
         self.upload.assert_served(ca=self.ca)
-        self.terminal.run(configuration.script)
-        assert DOMAIN in (self.checkout / "meerkat-backup.toml").read_text()
 
     def upgrade(self):
         """The new container has the configuration, the accounts and the same certificate."""
@@ -92,16 +90,17 @@ class DockerGuide:
         server.wait_for_log("serves example.org, example.net$")
         server.remove()
 
-    def postgresql(self):
-        self.run("PostgreSQL")
-        self.run("One server")
-        register(Container("single", "single"), "juliet")
-        assert "juliet" in docker("exec", "postgres", "pg_dump", "--username", "meerkat", "--data-only")
+    def another_user(self):
+        self.run("Read-only, and as another user")
+        register(Container("hardened", "hardened"), "juliet")
 
     def cluster(self):
-        output = self.run("A cluster")
+        start, _upgrade = self.guide.take("A cluster")
+        output = self.terminal.run(start.script)
         assert len(re.findall(r"(?m)^meerkat@meerkat-\d +\w+, up", output)) == 3, output
+        register(Container("meerkat-1", "meerkat-1"), "juliet")
         register(Container("meerkat-2", "meerkat-2"), "romeo")
+        assert "juliet" in docker("exec", "postgres", "pg_dump", "--username", "meerkat", "--data-only")
         users.chat("romeo", "juliet", "But soft", ports=(5222, 7222))
         self.upload = users.upload("juliet", 6222)
         for port in (None, 5443, 7443):
@@ -109,13 +108,10 @@ class DockerGuide:
         Container("meerkat-2", "meerkat-2").ctl("doctor")
 
     def rolling_upgrade(self):
-        self.run("Rolling upgrade")
+        _start, upgrade = self.guide.take("A cluster")
+        self.terminal.run(upgrade.script)
         users.chat("romeo", "juliet", "Good night", ports=(6222, 5222))
         self.upload.assert_served()
-
-    def another_user(self):
-        self.run("Read-only, and as another user")
-        register(Container("hardened", "hardened"), "juliet")
 
 
 def register(server, name, domain="localhost"):
