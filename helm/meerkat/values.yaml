@@ -1,7 +1,7 @@
 # The number of nodes. They form one cluster, and a client may connect to any of them. Three or more tolerate the loss of one.
 # 0 stops the cluster. Ignored with `autoscaling.enabled`.
 replicaCount: 1
-# Keep the pods and their volumes, but run no server in them, as a restore requires (docs/install/kubernetes.md).
+# Keep the pods and their volumes, but run no server in them, as a restore requires (docs/install/kubernetes-operations.md).
 maintenance: false
 
 # The served domains, such as [example.com]; the first is the default. Empty: the domains in `config`, or localhost.
@@ -61,7 +61,8 @@ certManager:
   # Also include the MUC and PubSub service domains of each of `hosts`, which users of other servers need. Create their DNS
   # records first: an ACME issuer issues nothing if it cannot validate one name.
   serviceDomains: false
-  # Additional names for the certificate, such as [xmpp.example.com].
+  # Additional names for the certificate, such as [xmpp.example.com]. `serviceDomains` follows service domains that `config` or
+  # `extraEnv` renames; list here those that `[[domain]]`, MongooseIM's `[[host_config]]` or `extraEnvFrom` sets.
   extraNames: []
 
 service:
@@ -230,7 +231,8 @@ persistence:
   # The access modes.
   accessModes: [ReadWriteOnce]
 
-# A node's resources. The request is enough for 10,000 sessions, and the limit for 100,000 (docs/install/kubernetes.md).
+# A node's resources. The requests are enough for 10,000 idle sessions without contacts, and 1,000 plain messages per second. Real
+# users need more (docs/operate/sizing.md). The memory limit is also the node's memory budget.
 resources:
   requests: { cpu: 500m, memory: 256Mi }
   limits: { memory: 2Gi }

@@ -47,7 +47,7 @@
 {{- if and $running $wanted (gt (max $running $wanted) 1) (not .Values.maintenance) -}}
 {{ ternary "nodeCookie" "nodeCookieSecret" (empty .Values.nodeCookieSecret) }}: the cookie differs from that of the running nodes,
 {{- "" }} which would refuse every restarted node. Keep their cookie (Secret {{ include "meerkat.installedCookieSecret" . }}),
-{{- "" }} or stop all nodes first with replicaCount=0 or maintenance=true: see "Change the cookie" in docs/install/kubernetes.md
+{{- "" }} or stop all nodes first with replicaCount=0 or maintenance=true: see "Change the cookie" in docs/install/kubernetes-operations.md
 {{- end -}}
 {{- end -}}
 {{- end }}
@@ -68,7 +68,7 @@ postgresql.existingSecret: the password in the Secret {{ $existing }} ends with 
       (lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-0" $name)) -}}
 {{ ternary "rdbms.password" "postgresql.existingSecret" (empty $existing) }}: the password differs from that of the existing
 {{- "" }} database, which would refuse all nodes. Keep its password (Secret {{ $secret }}), or change it in PostgreSQL and in
-{{- "" }} that Secret first: see "Change the database password" in docs/install/kubernetes.md
+{{- "" }} that Secret first: see "Change the database password" in docs/install/kubernetes-operations.md
 {{- end -}}
 {{- end -}}
 {{- end -}}

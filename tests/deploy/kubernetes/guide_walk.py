@@ -1,4 +1,4 @@
-"""Runs the code blocks of docs/install/kubernetes.md as written, with Helm 3 and Helm 4.
+"""Runs the code blocks of the Kubernetes guides and of the chart's README as written, with Helm 3 and Helm 4.
 
 Each walk through the guide has a Kubernetes namespace of its own, and the walks run in parallel. Their commands run as an
 unprivileged user with a soft limit of 1,024 open files. `docker` is a stub that records the pushed images.
@@ -25,8 +25,9 @@ from operations import HELMS, say
 ROOT = Path(__file__).parents[3]
 DOMAIN = "example.com"
 NOBODY = 65534
+PAGES = ["docs/install/kubernetes.md", "docs/install/kubernetes-operations.md", "helm/meerkat/README.md"]
 VALUES = ["Without PostgreSQL", "Amazon EKS", "Google GKE", "Azure AKS", "Ingress", "External services", "S3 with an IAM role",
-          "Kafka and Redis authentication", "Other settings", "OpenShift", "Monitoring"]
+          "Kafka and Redis authentication", "Other settings", "OpenShift", "Monitoring", "Load balancers and node ports"]
 DOCKER = """#!/bin/sh -eu
 case $1 in
   build) [ "$2 $4" = "-f -t" ] && [ -f "$3" ] && echo "$5" >>built ;;
@@ -37,8 +38,9 @@ esac
 
 
 def guide(operator):
-    """the commands of docs/install/kubernetes.md work as written, with Helm 3 and Helm 4"""
-    page = Guide(ROOT / "docs/install/kubernetes.md")
+    """the commands of the Kubernetes guides work as written, with Helm 3 and Helm 4"""
+    page = Pages(ROOT / name for name in PAGES)
+    page.skip("Meerkat's Helm chart", "they repeat the guide's first commands")
     page.skip("kind and minikube", "they need a container runtime and its images")
     repository = serve_release(operator.state / "release")
     walks = [(walk, Reader(operator, page, f"{walk.__name__}-{version}", version, repository))
@@ -84,7 +86,7 @@ def cluster(reader):
     assert reader.certificate_names() == {DOMAIN, f"conference.{DOMAIN}", f"pubsub.{DOMAIN}"}
 
     upgrade, rollback = reader.page.take("Upgrade and roll back")
-    for block, tag in ((upgrade, "0.2.0"), (rollback, "0.1.0")):
+    for block, tag in ((upgrade, "0.6.0"), (rollback, "0.5.0")):
         reader.run(block)
         assert {image.rpartition(":")[2] for image in reader.images()} == {tag}
 
@@ -100,8 +102,7 @@ def single(reader):
             (reader.folder / "values.yaml").write_text(block.text)
             reader.shell("helm template meerkat helm/meerkat -f values.yaml | kubectl apply --dry-run=server -f -", block.place)
 
-    _address, install = reader.page.take("From a chart repository")
-    reader.run(install)
+    reader.follow("From a chart repository")
     reader.register("juliet")
 
     self_sign([DOMAIN, "own.example.com"], reader.folder / "fullchain.pem", reader.folder / "privkey.pem")
@@ -128,6 +129,15 @@ def single(reader):
     render = block.text[block.text.index("helm template"):block.text.index("> meerkat.yaml")]
     assert reader.shell(render) == (reader.folder / "meerkat.yaml").read_text(), "two renderings differ"
     reader.shell("kubectl delete -f meerkat.yaml")
+
+
+class Pages(Guide):
+    """Several pages as one guide. Their headings must differ."""
+
+    def __init__(self, paths):
+        first, *others = paths
+        super().__init__(first)
+        self.blocks += [block for path in others for block in Guide(path).blocks]
 
 
 class Shell:
