@@ -34,13 +34,16 @@ SPEED_PARTS = ["unit", *thresholds.PYTHON_SUITES.values(), *thresholds.WHOLE_PAR
 OF_LONG_PARTS = {
     "packaging": ["debhelper", "lintian", "debootstrap", "gdb", "iproute2"],
     "admin": ["ejabberd", "chromium", "rabbitmq-server", "samba-ad-dc", "samba-ad-provision", "389-ds-base", "slapi-nis",
-              "default-jdk-headless", "maven", "easy-rsa"],
+              "default-jdk-headless", "maven", "easy-rsa", "fail2ban", "python3-systemd", "systemd-journal-remote"],
     "migration": ["mariadb-server", "lua-dbi-sqlite3", "lua-dbi-postgresql", "lua-dbi-mysql", "erlang-p1-sqlite3",
                   "erlang-p1-pgsql", "erlang-p1-mysql"],
     "docker": ["slirp4netns", "unbound", "openssl"],
     "federation": ["procps", "iptables", "biboumi", "ngircd", "ldnsutils", "slapd", "coturn", "nginx-light", "chromium",
-                   "firefox-esr", "libmagic1", "dino-im", "xvfb", "xdotool", "dbus-daemon", "libglib2.0-bin"],
+                   "firefox-esr", "libmagic1", "dino-im", "xvfb", "xdotool", "dbus-daemon", "libglib2.0-bin", "caddy",
+                   "haproxy"],
 }
+# Debian starts these as services, but Caddy would take port 80, and fail2ban would change the firewall.
+UNWANTED_SERVICES = ["caddy", "fail2ban", "haproxy"]
 # Where there are newer ones from elsewhere, Debian's would take their place.
 PROGRAMS = {
     "lint": {"npm": "npm"},
@@ -70,6 +73,9 @@ def install(parts, is_long):
     quietly = {"stdout": subprocess.DEVNULL, "env": {**os.environ, "DEBIAN_FRONTEND": "noninteractive"}, "check": True}
     subprocess.run([*sudo, "apt-get", "update", "-qq"], **quietly)
     subprocess.run([*sudo, "apt-get", "install", "-y", "-qq", "--no-install-recommends", *missing], **quietly)
+    services = [name for name in UNWANTED_SERVICES if name in missing]
+    if services and os.path.isdir("/run/systemd/system"):
+        subprocess.run([*sudo, "systemctl", "disable", "--now", "--quiet", *services], **quietly)
 
 
 def _finds(program):
