@@ -1,4 +1,4 @@
-"""The backend of "Chat for your product": login, a group and moderation."""
+"""The backend of "Chat for your product": login, a group, a webhook and moderation."""
 import os
 import time
 import uuid
@@ -15,12 +15,14 @@ from meerkat_admin_api_client.api.muc_light import (
     muc_light_mute_member,
     muc_light_send_system_message,
 )
+from standardwebhooks import Webhook, WebhookVerificationError
 
 DOMAIN = "localhost"
 GROUP = f"team@muclight.{DOMAIN}"
 SECRET = os.environ["MEERKAT__AUTH__JWT__SECRET"]
+WEBHOOK = Webhook(os.environ["MEERKAT__WEBHOOK__0__SECRET"])
 # Replace these with your product's users and its password check.
-PASSWORDS = {"ann": "ann-demo", "bob": "bob-demo"}
+PASSWORDS = {"ann": "ann-demo", "bob": "bob-demo", "sam": "sam-demo"}
 MODERATOR = f"ann@{DOMAIN}"
 
 app = Flask(__name__, static_url_path="")
@@ -80,6 +82,19 @@ def log_in() -> dict[str, Any]:
     jid, now = f"{name}@{DOMAIN}", int(time.time())
     token = jwt.encode({"sub": jid, "iat": now, "exp": now + 3600}, SECRET)
     return {"jid": jid, "token": token, "group": GROUP, "isModerator": jid == MODERATOR}
+
+
+@app.post("/hook")
+def receive_events() -> dict[str, str]:
+    try:
+        events = WEBHOOK.verify(request.get_data(), dict(request.headers))["events"]
+    except WebhookVerificationError:
+        abort(401)  # After 400, the server would drop the events.
+    # An event can arrive twice. Before you act on one, deduplicate by `event` and `id`.
+    for event in events:
+        if event["kind"] == "message":
+            print(f"{event['sender']} wrote {event['body']!r}", flush=True)
+    return {}
 
 
 @app.post("/delete")

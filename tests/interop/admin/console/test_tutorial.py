@@ -1,4 +1,4 @@
-"""Runs the commands of "Chat for your product", with other ports, and uses its page in Chromium."""
+"""Runs every block of "Chat for your product" in one shell, with other ports, and uses its page in Chromium."""
 import os
 import re
 import shutil
@@ -10,6 +10,7 @@ from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
+from guide import Guide
 from meerkat_tests import http
 from meerkat_tests.daemon import is_listening, spawn
 from meerkat_tests.programs import MEERKATCTL
@@ -20,6 +21,7 @@ from support.graphql import GraphQL
 
 CHECKOUT = Path(__file__).parents[4]
 EXAMPLE = "docs/integrate/tutorial"
+GUIDE = Guide(CHECKOUT / f"{EXAMPLE}.md")
 GROUP = "team@muclight.localhost"
 # The page has no button for this. Returns the statuses of the backend's two routes.
 REMOVE_LAST_MESSAGE_AS_BOB = """(async () => {
@@ -46,6 +48,10 @@ def test_backend_is_short():
 class Tutorial:
     folder: Path
     ports: dict
+    log: Path
+
+    def output(self, block):
+        return self.log.read_text().partition(f"begin {block.place}\n")[2].partition(f"end {block.place}\n")[0]
 
     @property
     def page_url(self):
@@ -62,6 +68,13 @@ class Tutorial:
         return GraphQL(SimpleNamespace(ports={"api": self.ports["5561"]}), http.basic(jid, token))
 
 
+def shell_input(block):
+    """Returns the commands of a block, between lines that delimit its output in the log."""
+    listeners = "listen.c2s = []\nlisten.s2s = []\nlisten.metrics = []\nlisten.http = [{ port = 5280 }]"
+    script = f"cat >meerkat.toml <<'END'\n{block.text}{listeners}\nEND\n" if block.language == "toml" else block.script
+    return f"echo begin {block.place}\n{script}echo end {block.place}\n"
+
+
 @pytest.fixture(scope="module")
 def tutorial(tmp_path_factory):
     tmp_path = tmp_path_factory.mktemp("tutorial")
@@ -71,24 +84,39 @@ def tutorial(tmp_path_factory):
         return re.sub("|".join(ports), lambda found: str(ports[found[0]]), text)
 
     shutil.copytree(CHECKOUT / EXAMPLE, tmp_path / EXAMPLE)
-    (tmp_path / "priv").symlink_to(CHECKOUT / "priv")
     for file in (tmp_path / EXAMPLE).rglob("*.*"):
         file.write_text(with_ports(file.read_text()))
-    listeners = "listen.c2s = []\nlisten.s2s = []\nlisten.metrics = []\nlisten.http = [{ port = 5280 }]"
-    blocks = re.findall(r"^```(sh|toml)\n(.*?)^```", (CHECKOUT / f"{EXAMPLE}.md").read_text(), re.DOTALL | re.MULTILINE)
-    script = "".join(text if kind == "sh" else f"cat >meerkat.toml <<'END'\n{text}{listeners}\nEND\n" for kind, text in blocks)
+    *steps, stop = GUIDE.blocks
+    # The shell suspends itself before the last block, which stops the programs that the tests use.
+    script = "".join(map(shell_input, steps)) + "kill -STOP $$\n" + shell_input(stop)
     script, log = with_ports(script).replace("~/", f"{tmp_path}/"), tmp_path / "log"
     environment = {**os.environ, "PATH": f"{Path(MEERKATCTL).parent}:{os.environ['PATH']}", "PYTHONPATH": ""}
-    shell = spawn(["bash", "-evc", script], log, cwd=tmp_path, env=environment, start_new_session=True)
+    shell = spawn(["bash", "-ec", script], log, cwd=tmp_path, env=environment, start_new_session=True)
     try:
-        eventually(lambda: shell.poll() is not None or is_listening("127.0.0.1", ports["8000"]), log.read_text, 600, 0.5)
+        eventually(lambda: shell.poll() is not None or f"end {steps[-1].place}" in log.read_text(), log.read_text, 600, 0.5)
         assert shell.poll() is None, log.read_text()
-        yield Tutorial(tmp_path / "team-chat", ports)
+        yield Tutorial(tmp_path / "team-chat", ports, log)
+        shell.send_signal(signal.SIGCONT)
+        assert shell.wait(TIMEOUT) == 0, log.read_text()
+        eventually(lambda: not any(is_listening("127.0.0.1", port) for port in ports.values()), "the ports to close")
     finally:
         with suppress(ProcessLookupError):
             os.killpg(shell.pid, signal.SIGKILL)
         subprocess.run([MEERKATCTL, "--socket", tmp_path / "team-chat/data/ctl.sock", "stop"], timeout=TIMEOUT)
         print(log.read_text())
+
+
+def test_commands_print_what_the_page_shows(tutorial):
+    transcripts = [block for block in GUIDE.blocks if block.commands]
+    assert transcripts
+    for block in transcripts:
+        shown = "\n".join(line for line in block.text.splitlines() if not line.startswith("$ "))
+        pattern = ".*".join(map(re.escape, shown.split("...")))
+        assert re.fullmatch(pattern, tutorial.output(block).strip(), re.DOTALL), f"{block.place}: {tutorial.output(block)}"
+
+
+def test_the_backend_refuses_an_unsigned_webhook(tutorial):
+    assert http.request(tutorial.ports["8000"], "POST", "/hook", {"events": []}).status == 401
 
 
 @pytest.mark.long
@@ -111,9 +139,10 @@ def test_two_users_chat_and_one_moderates(tutorial, browser):
     with Browser() as bob:
         log_in(ann := browser, "ann")
         log_in(bob, "bob")
+        changed = f"{GROUP}: (members changed)"
         # Ann has created the group, so only the greeting is news to her.
         for tab, unread in ((ann, 1), (bob, 2)):
-            assert tab.texts("li") == [f"{GROUP}: (members changed)", f"{GROUP}: Welcome to the team"]
+            assert tab.texts("li") == [changed, f"{GROUP}: Welcome to the team", "sam@localhost: (removed)", changed]
             assert tab.text("#conversations") == f"Team: {unread} unread"
         ann.click("Mark as read")
         ann.sees("Team: 0 unread")
