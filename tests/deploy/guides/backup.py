@@ -8,7 +8,6 @@ import os
 import re
 import socket
 import ssl
-import subprocess
 import tomllib
 import urllib.request
 from datetime import date, timedelta
@@ -16,12 +15,11 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 import sandbox
+from public_services import ACME_DIRECTORY, TRUSTED, link_pebble, publish, start_ca, start_name_server
 from sandbox import shell
 
 # isort: split
-import acme_ca
-from meerkat_tests.daemon import is_listening, spawn
-from meerkat_tests.dns import Unbound
+from meerkat_tests.daemon import spawn
 from meerkat_tests.waiting import eventually
 
 # Like the package's unit, this runs the server as its own user and returns when it is ready. A debug build shortens the
@@ -34,7 +32,7 @@ case "$*" in
       --inh-caps +net_bind_service --ambient-caps +net_bind_service meerkat) >>/run/meerkat.log 2>&1 </dev/null &
     echo $! >/run/meerkat.pid
     meerkatctl started --timeout 60 >/dev/null || { cat /run/meerkat.log; exit 1; } ;;
-  "stop meerkat")
+  "stop meerkat" | "disable --now meerkat")
     kill "$(cat /run/meerkat.pid)" && tail --pid "$(cat /run/meerkat.pid)" -s 0.05 -f /dev/null ;;
   *) exit 1 ;;
 esac
@@ -46,8 +44,6 @@ DAILY = Path("/var/backups/meerkat/daily")
 DATE_IN_GUIDE = "meerkat-2027-01-08"
 DOMAIN, PASSWORD = "example.org", "wherefore-art-thou"
 OLD_ADDRESS, NEW_ADDRESS = "203.0.113.7", "203.0.113.8"
-NAME_SERVER, CA = "127.0.0.53", "127.0.0.14"
-TRUSTED = Path("/etc/ssl/certs/ca-certificates.crt")
 
 
 def main():
@@ -59,13 +55,10 @@ def main():
     sandbox.install_script("systemd-sysusers", "id meerkat || useradd --system --user-group meerkat\n")
     shell("mkdir -p /run/systemd/system /run/elsewhere")
     check_new_machine(guide, work)
+    check_move(guide, work)
     check_sqlite(guide)
     check_postgres(guide)
     guide.assert_covered()
-
-
-def link_pebble(work):
-    (work / "pebble").symlink_to(subprocess.check_output([sandbox.ROOT / "tests/install", "pebble"], text=True).strip())
 
 
 def install():
@@ -79,12 +72,11 @@ def install():
 
 def check_new_machine(guide, work):
     """A server that `setup` has created is lost, and is restored from the copy of its daily backup."""
-    names = Unbound(work / "dns", NAME_SERVER)
-    publish(names, [])
-    shell(f"ip address add {OLD_ADDRESS}/32 dev lo; rm -f /etc/resolv.conf; echo nameserver {NAME_SERVER} >/etc/resolv.conf")
+    names = start_name_server(work)
+    shell(f"ip address add {OLD_ADDRESS}/32 dev lo")
     pebble = start_ca(work)
     install()
-    setup = f"meerkatctl setup {DOMAIN} --accept-terms --address {OLD_ADDRESS} --acme-directory https://{CA}:14000/dir"
+    setup = f"meerkatctl setup {DOMAIN} --accept-terms --address {OLD_ADDRESS} --acme-directory {ACME_DIRECTORY}"
     output = shell(f"! {setup} --timeout 0 2>&1")
     records = re.findall(r"(?m)^  (\S+\. +3600 IN .*)$", output)
     assert records, output
@@ -135,24 +127,23 @@ def check_new_machine(guide, work):
     assert shell("find /var/lib/meerkat /var/backups/meerkat ! -user meerkat") == ""
 
 
-def publish(names, records):
-    """The name server has the root zone, so it queries no other."""
-    zone = names.folder / "zone"
-    zone.write_text("\n".join([". 1 IN SOA ns. hostmaster. 1 1 1 1 1", ". 1 IN NS ns.", *records, ""]))
-    names.serve(f'auth-zone:\n  name: "."\n  zonefile: {zone}\n')
-
-
-def start_ca(work):
-    """Starts Pebble, and makes this machine trust it and its certificates."""
-    shell(f"""openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=root -keyout root.key -out root.pem \
-                -addext keyUsage=keyCertSign
-              openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=ca -keyout ca.key -out ca.pem \
-                -CA root.pem -CAkey root.key -addext subjectAltName=IP:{CA} -addext basicConstraints=CA:FALSE""")
-    command = acme_ca.command(work / "pebble", work / "pebble.json", CA, 14000, (work / "ca.pem", work / "ca.key"), NAME_SERVER)
-    pebble = spawn(command, work / "pebble.log", env=acme_ca.ENVIRONMENT)
-    eventually(lambda: is_listening(CA, acme_ca.MANAGEMENT_PORT), "Pebble")
-    TRUSTED.write_bytes((work / "root.pem").read_bytes() + acme_ca.manage(CA, work / "root.pem", "roots/0"))
-    return pebble
+def check_move(guide, work):
+    """The last message that the old machine has accepted, and its certificate, arrive on the new one."""
+    certificate = served_certificate()
+    shell(f"echo 'Wilt thou be gone' | {client('juliet')} romeo@{DOMAIN}")
+    print("# The old machine, before a move")
+    (move,) = guide.take("Move to a new machine")
+    show(move.script)
+    install()
+    shell("rm -r backup; mv /run/elsewhere/backup .")
+    print("# The new machine")
+    _, restore, _ = guide.take("Restore on a new machine")
+    show(restore.script)
+    assert served_certificate() == certificate
+    screen = work / "romeo-after-move"
+    romeo = spawn([*client("romeo").split(), "--listen"], screen, env=sandbox.ENVIRONMENT)
+    sandbox.wait_for("Wilt thou be gone", screen)
+    romeo.kill()
 
 
 def pass_a_day():
