@@ -120,14 +120,15 @@ async def an_account_keeps_its_newest_profile_files():
 class Bosh:
     """Each request goes to the next node."""
 
-    def __init__(self, session, nodes):
+    def __init__(self, session, nodes, place="https://{}:5443"):
         self.session, self.nodes, self.rid, self.sid = session, itertools.cycle(nodes), 100, ""
+        self.place = place
 
     async def post(self, content="", more="", rid=None):
         self.rid += rid is None
         body = (f"<body xmlns='http://jabber.org/protocol/httpbind' xmlns:xmpp='urn:xmpp:xbosh' rid='{rid or self.rid}' "
                 f"{self.sid} {more}>{content}</body>")
-        response = await self.session.post(f"https://{next(self.nodes).address}:5443/http-bind", data=body)
+        response = await self.session.post(f"{self.place.format(next(self.nodes).address)}/http-bind", data=body)
         fromstring(answer := await response.text())
         assert response.status == (503 if "httpbind' type='error'" in answer else 200), (response.status, answer)
         return answer
