@@ -119,7 +119,7 @@ def printed_ports(output):
 
 
 def documented_records(host=users.DOMAIN):
-    """The page shows the records for a server at the domain's own address. Another host replaces that name where it stands alone."""
+    """The page's records are for a server at the domain's own address. Another host replaces the bare domain in them."""
     (block,) = NETWORK.take("DNS records")
     return records_in(re.sub(rf"(?<!\S){re.escape(users.DOMAIN)}\.", f"{host}.", block.text))
 
@@ -193,7 +193,8 @@ async def uninstall(world):
     await users.log_in("juliet")
     assert await confirm(purge) == ["var/backups/meerkat/daily"]
     await machine.run(clean_up.script)
-    left = machine.as_root("getent passwd meerkat; getent group meerkat; find /etc /usr /var/lib /var/backups -xdev -name meerkat")
+    directories = "/etc /usr /var/lib /var/backups"
+    left = machine.as_root(f"getent passwd meerkat; getent group meerkat; find {directories} -xdev -name meerkat")
     assert not left, left
 
 
