@@ -9,7 +9,7 @@ settings! {
     pub struct Reach {
         /// The limit for all domains, including those added at run time: "all" (none), "server"
         /// (no federation), "domain" (the account's own domain), or "contacts" (its domain's
-        /// services, and contacts that a group or an administrator has added).
+        /// services and its mutual contacts, to which only a group or an administrator can add).
         now level: ReachLevel = ReachLevel::All;
         /// The JIDs and domains that stay reachable at every level.
         now except: Vec<BareJid> = vec![];

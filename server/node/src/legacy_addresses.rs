@@ -1,5 +1,5 @@
 //! Rejects JIDs that the previous release cannot parse, until the upgrade is finished
-//! (docs/operate/upgrade.md).
+//! (CHANGELOG.md, "Upgrading to 0.3").
 
 use meerkat_base::task::Task;
 use meerkat_storage::{Capability, Store};

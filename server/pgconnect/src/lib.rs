@@ -10,7 +10,7 @@
 //! * The system's CAs are always trusted, also beside `sslrootcert`, but only for the host's name.
 //! * `sslrootcert` may hold only an intermediate CA or the server's own certificate, and `sslcrl`
 //!   only the list of the server's own CA. docs/configure/trusted-cas.md lists the chains that only
-//!   libpq accepts.
+//!   OpenSSL, and thus libpq, accepts.
 //! * Only an untrusted certificate or `pg_hba.conf` makes `sslmode=prefer` continue without TLS.
 //!   `ssl=true` does not weaken an earlier `sslmode`.
 //! * The server uses the writable primary, whatever `target_session_attrs` says. Hosts are never

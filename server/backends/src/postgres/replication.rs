@@ -55,7 +55,7 @@ pub async fn examine(connection: &mut PgConnection) -> Result<Finding, sqlx::Err
                  failover can lose acknowledged messages",
                     others.join(", ")
                 ),
-                "list only standbys in synchronous_standby_names (docs/configure/postgres-ha.md)",
+                "list only standbys in synchronous_standby_names",
             )
         } else {
             finding(&names, &commit, confirming, is_rds)

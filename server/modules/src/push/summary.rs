@@ -1,9 +1,10 @@
 //! Determines which stanzas warrant a push notification, and extracts the data that the
 //! notification and its filters need.
 //!
-//! A message needs a body, encryption, a file, a call or a request for attention. Invitations and
-//! being added to a MUC Light room count too. A `<no-store/>` message, and a Jingle offer to one
-//! resource, notify only the devices whose session receives them.
+//! A visible notification needs a body, encryption, a file, a call or a request for attention.
+//! Invitations, subscription requests, forwarded mentions and being added to a MUC Light room count
+//! too. A `<no-store/>` message, and a Jingle offer to one resource, notify only the devices whose
+//! session receives them.
 
 use std::sync::Arc;
 

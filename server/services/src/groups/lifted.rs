@@ -1,5 +1,5 @@
 //! The reach levels that a change of groups ends. Whoever makes the change reports them, so that no
-//! limit ends unnoticed (docs/features/reach.md).
+//! limit ends unnoticed (docs/features/groups.md).
 
 use std::collections::BTreeSet;
 

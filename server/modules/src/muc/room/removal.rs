@@ -1,8 +1,9 @@
 //! The effects on a room of deleting an account, or the room's own domain.
 //!
 //! A deleted account loses its affiliations, nicks and hats, but not its bans. If it was the only
-//! owner, a successor is chosen. Members without the password are skipped, and in an open room so
-//! are those with a reserved nick, who may have registered without approval.
+//! owner, a successor is chosen: in a MUC room only with `modules.muc.replace_deleted_owners`, and
+//! only if the name had an account. Members without the password are skipped, and in an open room
+//! so are those with a reserved nick, who may have registered without approval.
 //!
 //! Names without an account never become the owner, but keep a members-only room from being
 //! deleted, because they may log in later. A frozen room is never deleted this way, nor is any room
