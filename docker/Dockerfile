@@ -1,5 +1,10 @@
 # The Meerkat image. Build it with BuildKit in the repository's root: `docker build -f docker/Dockerfile -t meerkat .`
-# docs/install/docker.md lists the build arguments.
+# Build arguments, besides those declared next:
+#   FEATURES              `full`, or some of sqlite,postgres,redis,kafka,s3,graphql,mysql
+#   VERSION, REVISION     the image's labels; REVISION is also the commit that the programs report
+#   MEERKAT_PROJECT_URL   the repository's URL, for the `source` label and the server's links
+# Behind a proxy with its own CA, add `--secret id=ca,src=/etc/ssl/certs/ca-certificates.crt`.
+# If RUST is a Debian image without Rust, Debian's rustc-web is installed, which must be 1.100 or newer.
 ARG RUST=rust:1.100-slim-bookworm
 ARG DEBIAN=debian:bookworm-20261104-slim@sha256:734a72b3d6142a71993b4bc580ca01d8ca687f77a2c422d96a961d3376b179bc
 # `compiled` from this checkout, or `prebuilt`: docker/binaries/ARCH/meerkat and meerkatctl.
@@ -60,6 +65,8 @@ COPY server server
 COPY priv priv
 # Declared in this stage, so that a change does not invalidate the dependency layer.
 ARG MEERKAT_PROJECT_URL=""
+ARG REVISION=""
+ENV MEERKAT_COMMIT=$REVISION
 # Cargo compares modification times, and the copied sources are older than the empty crates that it compiled.
 RUN touch ./*/src/lib.rs server/*/src/lib.rs server/src/bin/*.rs && \
     cargo build --locked --offline --profile dist -p server --no-default-features --features "$FEATURES" && \

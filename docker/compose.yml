@@ -45,7 +45,10 @@ services:
     build:
       context: ..
       dockerfile: docker/Dockerfile
-      args: { IMAGE: "${MEERKAT_IMAGE:-meerkat}", MEERKAT_PROJECT_URL: "${MEERKAT_PROJECT_URL:-}" }
+      args:
+        IMAGE: "${MEERKAT_IMAGE:-meerkat}"
+        MEERKAT_PROJECT_URL: "${MEERKAT_PROJECT_URL:-}"
+        REVISION: "${MEERKAT_COMMIT:-}"
     hostname: meerkat-1
     environment: *environment
     ports: ["5222:5222", "5223:5223", "5280:5280", "5443:5443"]

@@ -1,5 +1,5 @@
-//! Both binaries start and print their version. This test also makes Cargo build the binaries, so
-//! the workspace's other tests get them from the same build, with the same features.
+//! Both binaries start and print their version and commit. This test also makes Cargo build the
+//! binaries, so the workspace's other tests get them from the same build, with the same features.
 
 use std::process::Command;
 
@@ -15,9 +15,10 @@ fn each_binary_prints_its_version() {
             .expect("the binary starts");
         let printed = String::from_utf8_lossy(&output.stdout);
         assert!(output.status.success(), "{binary}: {}", output.status);
-        assert!(
-            printed.contains(env!("CARGO_PKG_VERSION")),
-            "{binary} printed {printed:?}"
-        );
+        let expected = match env!("MEERKAT_COMMIT") {
+            "" => format!(" {}\n", env!("CARGO_PKG_VERSION")),
+            commit => format!(" {} ({commit})\n", env!("CARGO_PKG_VERSION")),
+        };
+        assert!(printed.ends_with(&expected), "{binary} printed {printed:?}");
     }
 }

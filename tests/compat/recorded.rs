@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use meerkat_tests::process::server::{CommandOutput, ProcessServer, tool};
+use meerkat_tests::released::releases;
 use serde_json::Value;
 
 /// Returns the directories of all recorded versions.
@@ -22,8 +23,7 @@ pub fn versions() -> Vec<PathBuf> {
 /// Returns whether `tests/compat/releases.txt` lists the version. The others are snapshots between
 /// two releases.
 pub fn is_release(version: &Path) -> bool {
-    let mut releases = include_str!("releases.txt").lines();
-    releases.any(|release| version.ends_with(release))
+    releases().any(|(_, commit)| version.ends_with(commit))
 }
 
 pub fn text(version: &Path, name: &str) -> String {
@@ -163,10 +163,7 @@ pub fn lacks(then: &Value, now: &Value, kept: Kept) -> Option<String> {
 #[test]
 fn every_release_is_recorded() {
     let recorded = versions().into_iter().filter(|version| is_release(version));
-    assert_eq!(
-        recorded.count(),
-        include_str!("releases.txt").lines().count()
-    );
+    assert_eq!(recorded.count(), releases().count());
 }
 
 #[test]

@@ -8,6 +8,7 @@ use base64::engine::general_purpose::STANDARD as BASE64;
 use meerkat_tests::client::BlockingClient;
 use meerkat_tests::ports::free_port;
 use meerkat_tests::process::server::{ProcessServer, tool};
+use meerkat_tests::released;
 use meerkat_tests::services::postgres::PostgresServer;
 use sasl::client::Mechanism;
 use sasl::client::mechanisms::Scram;
@@ -40,7 +41,7 @@ fn opens_on_sqlite(is_wanted: fn(&Path) -> bool) {
 /// Follows "Turn a server into the first node" in docs/operate/cluster.md.
 #[test]
 fn old_sqlite_server_becomes_the_first_node_and_the_second_has_all_data() {
-    let version = Path::new(env!("CARGO_MANIFEST_DIR")).join("compat/6676382");
+    let version = released::recorded("0.2");
     let port = free_port();
     let [first_address, second_address] = [1, 2].map(|host| format!("127.9.139.{host}:{port}"));
 

@@ -6,6 +6,7 @@ use std::path::Path;
 use meerkat_tests::client::BlockingClient;
 use meerkat_tests::ports::free_port;
 use meerkat_tests::process::server::{ProcessServer, tool};
+use meerkat_tests::released;
 use serde_json::Value;
 
 use crate::compat::app_data::send_iq;
@@ -19,7 +20,7 @@ const CONTACT: &str =
 
 #[test]
 fn privacy_lists_and_new_jids_wait_for_the_finished_upgrade() {
-    let version = Path::new(env!("CARGO_MANIFEST_DIR")).join("compat/6676382");
+    let version = released::recorded("0.2");
     let mut server = open(&version, "sqlite", &[]);
     let mut romeo = BlockingClient::login(server.client_port(), "romeo", "orchard");
     let refusal = send_iq(&mut romeo, "type='set'", PRIVACY_LIST);
@@ -67,7 +68,7 @@ fn privacy_lists_and_new_jids_wait_for_the_finished_upgrade() {
 
 #[test]
 fn directory_groups_wait_for_the_finished_upgrade() {
-    let version = Path::new(env!("CARGO_MANIFEST_DIR")).join("compat/e7a1fcc9");
+    let version = released::recorded("0.3");
     let url = format!("ldap://127.0.0.1:{}", free_port());
     let variables = [
         ("MEERKAT__AUTH__DIRECTORY", "ldap"),
@@ -94,7 +95,7 @@ fn directory_groups_wait_for_the_finished_upgrade() {
 
 #[test]
 fn features_of_the_earlier_release_stay_available_during_the_upgrade() {
-    let version = Path::new(env!("CARGO_MANIFEST_DIR")).join("compat/e7a1fcc9");
+    let version = released::recorded("0.3");
     let server = open(&version, "sqlite", &[]);
     let status = database_status(&server, &version);
     assert_eq!(status["schema"], 18, "{status}");
@@ -108,7 +109,7 @@ fn features_of_the_earlier_release_stay_available_during_the_upgrade() {
 /// A finished copy would end the way back, and could not be sent to a node of the earlier release.
 #[test]
 fn new_node_does_not_finish_the_upgrade_from_a_release_with_replication() {
-    let version = Path::new(env!("CARGO_MANIFEST_DIR")).join("compat/aad33ea2");
+    let version = released::recorded("0.4");
     let port = free_port();
     let [first_address, second_address] = [1, 2].map(|host| format!("127.9.193.{host}:{port}"));
     let mut variables = node_variables(&first_address);

@@ -107,7 +107,7 @@
  *
  * @typedef {{
  *   node: string, role: string, state: string, running: boolean, sessions: number, version: string | null,
- *   lastContactMs: number | null,
+ *   commit?: string, lastContactMs: number | null,
  *   address: string, own: boolean, trouble?: string,
  * }} ClusterNode
  *

@@ -54,7 +54,7 @@ function nodeTable(nodes) {
       state === "down" && (running ? "Starting or out of service"
         : lastContactMs !== null && `for ${duration(lastContactMs / 1000)}`)) },
     { name: "Role", cell: ({ role }) => (role === "leader" ? badge("Leader", "info") : label(role)) },
-    { name: "Version", cell: ({ version }) => version ?? muted("Unknown") },
+    { name: "Version", cell: ({ version, commit }) => (version ? twoLines(version, commit) : muted("Unknown")) },
     { name: "Sessions", kind: "number", cell: ({ sessions }) => number(sessions) },
     { name: "Actions", kind: "actions", cell: actions },
   ]);

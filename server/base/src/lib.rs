@@ -6,6 +6,7 @@
 #![warn(missing_docs)]
 
 pub mod atomic_file;
+pub mod build_info;
 pub mod disk_space;
 pub mod expiry;
 pub mod finding;

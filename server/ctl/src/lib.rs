@@ -11,6 +11,8 @@ mod doctor;
 mod export;
 #[doc(hidden)]
 pub mod failure;
+#[doc(hidden)]
+pub mod help;
 mod import;
 mod installation;
 #[doc(hidden)]
@@ -47,6 +49,7 @@ use meerkat_admin::commands::account::AccountCommand;
 use meerkat_admin::commands::cluster::{ClusterCommand, Join, Leave, RemoveNode};
 use meerkat_admin::commands::server::ServerCommand;
 use meerkat_admin::socket::protocol::Line;
+use meerkat_base::build_info::version_text;
 use meerkat_installation::paths::ConfigArgs;
 
 use connection::Connection;
@@ -60,7 +63,7 @@ use print::Presentation;
 
 /// Administer the Meerkat server on this machine.
 #[derive(Parser)]
-#[command(name = "meerkatctl", version, after_help = AFTER_HELP, arg_required_else_help = true)]
+#[command(name = "meerkatctl", version = version_text(), after_help = AFTER_HELP, arg_required_else_help = true)]
 pub struct Arguments {
     /// The server's control socket [default: ctl.sock in the data directory]
     #[arg(
@@ -101,6 +104,7 @@ impl Arguments {
 }
 
 const AFTER_HELP: &str = "\
+`meerkatctl COMMAND --help` describes a command, or lists the commands of a category such as `account`.
 Exit codes: 0 success; 1 failure, with the reason on standard error; 2 invalid usage; 3 server not reachable.
 If a password is not on the command line, meerkatctl prompts for it or reads it from standard input.";
 
@@ -111,7 +115,7 @@ enum Task {
     Setup(Box<meerkat_installation::setup::Options>),
     #[command(flatten)]
     Admin(AdminCommand),
-    /// The database, without a running server: status, migrate, check, copy, backup, restore
+    /// The database: backup, restore, status, check, migrate, copy
     #[command(subcommand)]
     Db(DatabaseCommand),
     /// Convert the configuration of another server
@@ -198,8 +202,14 @@ fn parse() -> Result<Arguments, clap::Error> {
         });
         command.mut_subcommands(takes_any)
     }
-    let mut command = takes_any(Arguments::command());
-    let matches = command.try_get_matches_from_mut(std::env::args_os())?;
+    let mut command = help::overview::with_overview(takes_any(Arguments::command()));
+    let words: Vec<_> = std::env::args_os().collect();
+    let matches = command
+        .try_get_matches_from_mut(&words)
+        .map_err(|mut error| {
+            help::suggestions::improve(&mut error, &command, words.get(1..).unwrap_or_default());
+            error
+        })?;
     let parsed = Arguments::from_arg_matches(&matches);
     Ok(Arguments {
         has_socket_option: matches.value_source("socket") == Some(ValueSource::CommandLine),

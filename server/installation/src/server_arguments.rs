@@ -3,16 +3,23 @@
 use std::path::PathBuf;
 
 use clap::{CommandFactory, Parser};
+use meerkat_base::build_info::version_text;
+
+const AFTER_HELP: &str = "\
+To set up a server for a real domain, run `meerkatctl setup DOMAIN`.
+`meerkatctl --help` lists the commands for accounts, backups and everything else.";
 
 /// An XMPP server that saves every message before delivering it. Without arguments, it serves
 /// `localhost`.
 #[derive(Parser)]
-#[command(name = "meerkat", version)]
+#[command(name = "meerkat", version = version_text(), after_help = AFTER_HELP)]
 pub struct Arguments {
-    /// The configuration file.
+    /// The configuration file. Default: `MEERKAT_CONFIG`, or else the first that exists of
+    /// /member/meerkat.toml, /etc/meerkat/meerkat.toml and meerkat.toml in the data directory.
     #[arg(long, value_name = "FILE")]
     pub config: Option<PathBuf>,
     /// The data directory, which holds the database, the certificate and the control socket.
+    /// Default: `MEERKAT_DATA`, or else `general.data_dir`, /var/lib/meerkat or ./meerkat-data.
     #[arg(long, value_name = "DIR")]
     pub data: Option<PathBuf>,
     /// Check the configuration and exit with 0 if it is valid, or 1 if not. Prints the changed

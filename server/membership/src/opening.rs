@@ -11,6 +11,7 @@ use cluster::{
     Boot, Disk, Events, Member, MemberParts, MessageReceiver, NodeAddress, NodeId, SessionTable,
     SingleNode,
 };
+use meerkat_base::build_info::BuildInfo;
 use meerkat_base::future::Fut;
 use meerkat_base::random::random_bytes;
 use meerkat_net::tls::TrustedCas;
@@ -333,7 +334,7 @@ impl NodeLinks {
             name: opening.plan.name.to_string(),
             incarnation,
             identity: marker.and_then(known_identity),
-            software: env!("CARGO_PKG_VERSION").to_owned(),
+            software: BuildInfo::current().to_semver(),
             version: table.watch_version(),
             listen,
             proof: proof(&part.proof)?,

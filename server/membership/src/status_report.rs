@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use cluster::links::LinkStatus;
 use cluster::{Cluster, ClusterStatus, NodeId, Presence, Role};
+use meerkat_base::build_info::BuildInfo;
 use meerkat_storage::NodeState;
 use meerkat_telemetry::cluster::{ClusterReading, LinkTotals};
 use serde::{Deserialize, Serialize};
@@ -30,8 +31,11 @@ pub struct NodeReport {
     #[serde(default)]
     pub running: bool,
     pub sessions: u64,
-    /// The software version; `None` if it is unknown.
+    /// The software version; `None` if it is unknown. Releases 0.1 to 0.4 all report 0.1.0.
     pub version: Option<String>,
+    /// The commit from which the node's program was built; absent if it is unknown.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub commit: Option<String>,
     pub boot: u64,
     /// Milliseconds since the last contact; `None` for this node, and for a node that was never in
     /// contact.
@@ -230,6 +234,7 @@ impl Membership {
     pub async fn list(&self, sessions: usize) -> Vec<NodeReport> {
         let Ok(inner) = self.inner() else {
             let is_alone = self.is_standalone();
+            let build = BuildInfo::current();
             return vec![NodeReport {
                 id: 0,
                 node: self.name.to_string(),
@@ -237,7 +242,8 @@ impl Membership {
                 state: if is_alone { "up" } else { "out" }.to_owned(),
                 running: true,
                 sessions: sessions as u64,
-                version: Some(env!("CARGO_PKG_VERSION").to_owned()),
+                version: Some(build.version.to_owned()),
+                commit: build.commit.map(str::to_owned),
                 boot: self.cluster.this_node().1.0,
                 last_contact_ms: None,
                 address: String::new(),
@@ -474,9 +480,12 @@ impl ClusterNode {
             .map(|node| {
                 let own = node.node == self.id;
                 let link = links.iter().find(|link| link.node == node.node);
-                let peer = link
-                    .map(|link| link.software.clone())
-                    .filter(|version| !version.is_empty());
+                let build = if own {
+                    Some(BuildInfo::current())
+                } else {
+                    link.filter(|link| !link.software.is_empty())
+                        .map(|link| BuildInfo::from_semver(&link.software))
+                };
                 let last_contact = link.and_then(|link| link.last_contact);
                 let address = match link.and_then(|link| link.address.as_ref()) {
                     _ if own => &self.part.address,
@@ -494,11 +503,8 @@ impl ClusterNode {
                     state: if node.is_up { "up" } else { "down" }.to_owned(),
                     running: own || link.is_some_and(responds),
                     sessions: node.sessions as u64,
-                    version: if own {
-                        Some(env!("CARGO_PKG_VERSION").to_owned())
-                    } else {
-                        peer
-                    },
+                    version: build.map(|build| build.version.to_owned()),
+                    commit: build.and_then(|build| build.commit).map(str::to_owned),
                     boot: node.boot.0,
                     last_contact_ms: last_contact
                         .filter(|_| !own)
@@ -527,6 +533,7 @@ impl ClusterNode {
                         || (links.iter()).any(|link| link.node.0 == row.id && responds(link)),
                     sessions: 0,
                     version: None,
+                    commit: None,
                     boot: 0,
                     last_contact_ms: None,
                     address: row.address,

@@ -8,5 +8,6 @@ use meerkat_node::allocator::Allocator;
 static ALLOCATOR: Allocator = Allocator;
 
 fn main() -> ExitCode {
+    meerkat_base::build_info::set_commit(env!("MEERKAT_COMMIT"));
     server::daemon::main()
 }

@@ -38,6 +38,23 @@ fn resumable(server: &ProcessServer, name: &str, resource: &str) -> (BlockingCli
     (client, id.to_owned())
 }
 
+fn assert_each_node_has_the_programs_version(server: &ProcessServer) {
+    let printed = server.ctl(&["--version"]).done();
+    let build = printed.trim_start_matches("meerkatctl ").trim_end();
+    let text = server.ctl(&["cluster", "list"]).done();
+    assert_eq!(
+        text.matches(&format!(", version {build}, ")).count(),
+        3,
+        "{text}"
+    );
+    let commit = build.split(['(', ')']).nth(1);
+    let list = server.json(&["cluster", "list"]);
+    for node in list["cluster"]["list"].as_array().expect("a list") {
+        assert_eq!(node["version"], env!("CARGO_PKG_VERSION"));
+        assert_eq!(node["commit"].as_str(), commit);
+    }
+}
+
 #[test]
 fn sessions_of_all_nodes_are_listed_kicked_and_drained() {
     let nodes = ProcessCluster::new(31);
@@ -60,6 +77,9 @@ fn sessions_of_all_nodes_are_listed_kicked_and_drained() {
             server.ctl(&["session", "countSessions"]).out == "3\n"
         });
     }
+    servers
+        .iter()
+        .for_each(assert_each_node_has_the_programs_version);
     the_cluster_has_the_newest_version(&servers);
     let listed = servers[1].json(&["session", "listSessions"]);
     let listed = listed["session"]["listSessions"]

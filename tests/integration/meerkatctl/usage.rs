@@ -132,10 +132,53 @@ fn help_at_every_level() {
     assert!(help(&["account", "--help"]).contains("registerUser"));
     assert!(help(&["help", "roster"]).contains("addContact"));
     assert!(help(&["account", "registerUser", "--help"]).contains("--password-stdin"));
-    assert_eq!(
-        help(&["--version"]),
-        format!("meerkatctl {}\n", env!("CARGO_PKG_VERSION"))
+    assert!(help(&["--version"]).starts_with(concat!("meerkatctl ", env!("CARGO_PKG_VERSION"))));
+}
+
+#[test]
+fn help_begins_with_the_everyday_commands() {
+    let help = tool(&["--help"], "").done();
+    let lines: Vec<&str> = help.lines().collect();
+    assert_eq!(lines[4], "Everyday:", "{help}");
+    assert!(lines[5].starts_with("  setup  "), "{help}");
+    let compatible: Vec<&&str> = lines
+        .iter()
+        .filter(|line| line.contains("mnesia"))
+        .collect();
+    let line =
+        "For MongooseIM's scripts: mnesia, cets, join_cluster, leave_cluster, remove_from_cluster";
+    assert_eq!(compatible, [&line]);
+    assert!(!help.contains('\u{1b}'), "a pipe gets no colors: {help:?}");
+    assert_eq!(tool(&[], "").wrong_usage().trim_end(), help.trim_end());
+    let category = tool(&["account", "--help"], "").done();
+    assert!(
+        category.contains("\nCommands:\n") && !category.contains("Everyday"),
+        "{category}"
     );
+}
+
+#[test]
+fn wrong_guesses_get_the_right_suggestion() {
+    for (guess, suggestion) in [
+        ("adduser juliet@localhost", "'account registerUser'"),
+        ("backup /tmp/backup", "'db backup'"),
+        ("--json registered_users localhost", "'account listUsers'"),
+        ("count-users", "'account countUsers'"),
+        ("account add", "'account registerUser'"),
+        ("account --json listusers", "'account listUsers'"),
+        ("deleteRoom", "'muc deleteRoom', 'muc_light deleteRoom'"),
+        ("migrate", "'import', 'db migrate'"),
+        ("docter", "'doctor'"),
+    ] {
+        let output = tool(&guess.split(' ').collect::<Vec<_>>(), "");
+        assert_eq!(output.code, 2, "{guess}");
+        let tip = output.error.lines().find(|line| line.contains("tip: "));
+        assert!(
+            tip.is_some_and(|tip| tip.ends_with(suggestion)),
+            "{guess}: {}",
+            output.error
+        );
+    }
 }
 
 #[test]

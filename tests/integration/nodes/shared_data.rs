@@ -207,7 +207,7 @@ async fn table_refuses_new_items_until_it_has_its_capability() {
     assert_eq!(gated.replace(router, "one", None).await, Ok(Some(2)));
 }
 
-/// The commands as aad33ea2 sends them.
+/// The commands as release 0.4 sends them.
 #[tokio::test(start_paused = true)]
 async fn commands_of_earlier_releases_are_answered() {
     let servers = Servers::new(2).await;

@@ -56,6 +56,8 @@ def main():
         cache.seed(target, Path(os.environ.get("CARGO_TARGET_DIR", cache.CHECKOUT / "target")))
         cache.mirror(folder / "source")
         os.environ["CARGO_TARGET_DIR"] = str(target)
+        # The copy has no history, and the real commit would recompile the integration tests after each commit.
+        os.environ["MEERKAT_COMMIT"] = "00000000"
         if given.cargo:
             return subprocess.call(["cargo", *words[own:]], cwd=folder / "source",
                                    env={**os.environ, **ENVIRONMENT, "MEERKAT_CHECKOUT": str(cache.CHECKOUT)})

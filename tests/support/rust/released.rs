@@ -1,7 +1,25 @@
-//! The database of the first release, as the starting point for upgrade tests. That release
-//! supports schema versions up to 9 and rejects others.
+//! The list of releases, and the database of the first one as the starting point for upgrade tests.
+//! That release supports schema versions up to 9 and rejects others.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
+
+/// Returns the name and the commit of each release, oldest first.
+pub fn releases() -> impl Iterator<Item = (&'static str, &'static str)> {
+    include_str!("../../compat/releases.txt")
+        .lines()
+        .filter(|line| !line.starts_with('#'))
+        .map(|line| line.split_once(' ').expect("a name and a commit"))
+}
+
+/// Returns the directory with the data and the output that were recorded from a release.
+pub fn recorded(name: &str) -> PathBuf {
+    let (_, commit) = releases()
+        .find(|(found, _)| *found == name)
+        .expect("a release");
+    Path::new(env!("CARGO_MANIFEST_DIR"))
+        .join("compat")
+        .join(commit)
+}
 
 /// Returns SQL that creates the schema in an empty PostgreSQL database.
 pub fn postgres() -> String {

@@ -3,6 +3,7 @@
 
 use std::fmt;
 
+use meerkat_base::build_info::BuildInfo;
 use meerkat_config::NodeName;
 use meerkat_installation::paths::ConfigArgs;
 use meerkat_membership::{
@@ -233,14 +234,17 @@ struct Printed<T>(T);
 impl fmt::Display for Printed<NodeReport> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Printed(report) = self;
+        let build = BuildInfo {
+            version: report.version.as_deref().unwrap_or("unknown"),
+            commit: report.commit.as_deref(),
+        };
         write!(
             f,
-            "{}  {}, {}, {}, version {}, id {}, boot {}",
+            "{}  {}, {}, {}, version {build}, id {}, boot {}",
             report.node,
             report.role,
             report.state,
             counted(report.sessions, "session"),
-            report.version.as_deref().unwrap_or("unknown"),
             report.id,
             report.boot
         )?;

@@ -1,4 +1,5 @@
 mod command_tables;
+mod help;
 mod kubernetes;
 mod manual;
 mod restarts;
@@ -11,6 +12,7 @@ use meerkat_base::testing::read;
 use meerkat_ctl::Arguments;
 use meerkat_ctl::failure::{self, Failure};
 use meerkat_ctl::json::{self, ResultPath};
+use meerkat_tests::released::releases;
 use serde_json::Value;
 
 /// Returns the full names of all commands.
@@ -42,8 +44,8 @@ fn command_names_are_stable() {
         let categories = command.match_indices(' ').map(|(at, _)| &command[..at]);
         current.extend(categories.chain([command.as_str()]).map(str::to_owned));
     }
-    for release in read("tests/compat/releases.txt").lines() {
-        let help = read(&format!("tests/compat/{release}/help.txt"));
+    for (release, commit) in releases() {
+        let help = read(&format!("tests/compat/{commit}/help.txt"));
         let released = help.lines();
         let released = released.filter_map(|line| line.strip_prefix("$ meerkatctl "));
         let (kept, missing): (Vec<_>, Vec<_>) = released.partition(|name| current.contains(*name));
