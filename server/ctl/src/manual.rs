@@ -138,11 +138,15 @@ fn commands(parent: &clap::Command, before: &str, out: &mut dyn Write) -> io::Re
         let mut command = command.clone().disable_help_flag(true).bin_name(&name);
         let usage = usage(&mut command);
         let about = command
-            .get_about()
+            .get_long_about()
+            .or(command.get_about())
             .map(ToString::to_string)
             .unwrap_or_default();
         let mut heading = Roff::new();
-        heading.control("SS", [usage.as_str()]).text([roman(about)]);
+        heading.control("SS", [usage.as_str()]);
+        for paragraph in about.split("\n\n") {
+            heading.control("PP", []).text([roman(paragraph)]);
+        }
         heading.to_writer(out)?;
         if command.get_arguments().next().is_some() {
             let mut options = Vec::new();

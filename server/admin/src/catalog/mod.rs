@@ -22,6 +22,8 @@ pub struct CatalogEntry {
     pub rule: &'static Rule,
     /// The help text.
     pub description: String,
+    /// The further paragraphs of the long help text, if it has any.
+    pub details: Option<String>,
     /// The arguments that a remote caller can set.
     pub arguments: Vec<Argument>,
     /// The command line of `meerkatctl` with only this command.
@@ -94,6 +96,8 @@ impl CatalogEntry {
             .filter_map(|argument| Argument::new(argument, &command))
             .collect();
         let description = command.get_about().map(ToString::to_string);
+        let long_help = command.get_long_about().map(ToString::to_string);
+        let details = long_help.and_then(|text| Some(text.split_once("\n\n")?.1.to_owned()));
         let mut parser = definition.clone().mut_args(argument::without_file_access);
         for parent in rule.command.rsplit('/').skip(1).chain([PROGRAM]) {
             parser = clap::Command::new(parent).subcommand(parser);
@@ -103,6 +107,7 @@ impl CatalogEntry {
         CatalogEntry {
             rule,
             description: description.unwrap_or_default(),
+            details,
             arguments,
             parser,
             idle_parsers: parking_lot::Mutex::default(),

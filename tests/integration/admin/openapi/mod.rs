@@ -166,12 +166,16 @@ fn operation(entry: &CatalogEntry, generator: &mut SchemaGenerator) -> Value {
     responses.insert("200".to_owned(), success);
     let key = (rule.key_use != KeyUse::Ignored)
         .then(|| json!({ "$ref": "#/components/parameters/IdempotencyKey" }));
+    let mut description = arguments::without_shell_advice(&entry.description);
+    if let Some(details) = &entry.details {
+        description = format!("{}.\n\n{details}", description.trim_end_matches('.'));
+    }
     json!({
         "parameters": key.as_slice(),
         "operationId": rule.command.replace(['/', '-'], "_"),
         "tags": [rule.command.split('/').next()],
         "summary": entry.summary(),
-        "description": arguments::without_shell_advice(&entry.description),
+        "description": description,
         "x-meerkat-role": rule.role.as_str(),
         "x-meerkat-stream": rule.is_stream,
         "x-meerkat-effect": match rule.effect {
