@@ -4,8 +4,7 @@
 
 release=$work/release
 earlier_configuration=$here/meerkat-6676382.toml
-version=$("$meerkat" --version)
-version=${version#meerkat }
+version=$("$meerkat" --version | cut -d ' ' -f 2)
 
 # The time of the release: tests run in copies that have no commits.
 export SOURCE_DATE_EPOCH=1767225600
@@ -156,6 +155,10 @@ upgrade_keeps_remote_metrics() {
     cmp packaging/meerkat.toml "$root/etc/meerkat/meerkat.toml.dpkg-dist"
 }
 
+ships_the_manual() {
+  packaging/manual/build "$work/manual" && diff -r "$work/manual" "$root/usr/share/doc/meerkat/html"
+}
+
 has_no_project_url() {
   dpkg-deb --field "$package" Recommends | grep ca-certificates && [ -z "$(dpkg-deb --field "$package" Homepage)" ] &&
     ! dpkg-deb --fsys-tarfile "$package" | tar -xO ./usr/share/doc/meerkat/copyright | grep '^Source:'
@@ -205,6 +208,7 @@ check "removal keeps configuration and data" remove
 check "installed again, it has its accounts" comes_back
 check "purge leaves nothing" purge
 check "a fresh installation names the next step, and has its metrics on loopback" fresh_installation
+check "the package has the manual's site, uncompressed" ships_the_manual
 check "the new server takes a daily backup" takes_daily_backup
 check "the backup directory takes a backup, which a purge keeps" purge_keeps_backups
 check "an upgrade keeps the metrics of an unedited configuration reachable" upgrade_keeps_remote_metrics

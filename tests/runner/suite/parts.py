@@ -14,6 +14,7 @@ import rust_suites
 import thresholds
 from build import C, build
 from forms import Form
+from meerkat_tests.releases import LATEST, RELEASES
 from prerequisites import docker_daemon, micromamba, namespaces, root
 from schedule import Job
 from services import Services
@@ -22,7 +23,7 @@ PARTS = {
     "lint": "format, licences, forbidden crates, new Python and shell scripts, the console (Clippy runs in every build)",
     "unit": "tests in Rust: of single functions, of whole servers in one process, of every store and service",
     "interop": "clients that none of us wrote, against the real binary over TLS",
-    "admin": "the admin APIs, webhooks, the console and logins in organizations, with third-party software and the real binary",
+    "admin": "the admin APIs, webhooks, the console, logins in organizations and the manual's site, with third-party software",
     "migration": "imports from real Prosody and ejabberd servers and from MongooseIM's tables; exports to them",
     "postgres": "connection URLs against psql; PgBouncer; an unprivileged role, also on the newest PostgreSQL",
     "federation": "hosts with names: other servers, components, directories, push services, proxies, browsers (needs root)",
@@ -50,11 +51,9 @@ TOOLS = {"unit": ["kafka", "s3"], "interop": ["python", "node", "s3"], "admin": 
          "helm": ["helm", "helm4", "kubectl", "kubernetes"], "guides": ["python", "pebble"], "failover": ["python"],
          "speed": ["kafka", "s3", "admin", "node", "python"]}
 TOOLS_OF_LONG_PARTS = {"admin": ["keycloak", "gitea", "smack", "web_client"], "migration": ["omemo"],
-                       "federation": ["slidge", "web_client"], "docker": ["python", "pebble", "kafka", "minio"],
+                       "federation": ["slidge", "web_client", "traefik"], "docker": ["python", "pebble", "kafka", "minio"],
                        "packaging": ["helm"]}
-TOOLS_FROM_CONDA_FORGE = {"keycloak", "gitea", "minio"}
-# The commits from which a cluster must upgrade, oldest first. `helm` uses only the first.
-RELEASES = (cache.CHECKOUT / "tests/compat/releases.txt").read_text().split()
+TOOLS_FROM_CONDA_FORGE = {"keycloak", "gitea", "minio", "traefik"}
 # The directories of `admin` that are separate jobs in the long form. As one job, it would take half an hour to repeat.
 ADMIN_JOBS = {"admin-console": ["console", "filter"], "admin-organizations": ["organizations"]}
 # The load of a fault job that is not timed. It leaves most of the machine to the jobs beside it.
@@ -230,8 +229,10 @@ def run(wanted, form, source, progress):
         if "helm" in wanted and not root():
             install(cache.CHECKOUT, "released", C)
         if ("upgrade" in wanted or "speed" in wanted and "upgrade" in timed_parts(form)) and not root():
-            for commit in RELEASES:
-                released(commit)
+            for release in RELEASES:
+                released(release)
+        if "guides" in wanted and not root():
+            released(LATEST)
         # Nothing runs examples and benchmarks: the long form has Clippy look at them.
         # `--all-targets` would also compile each library without tests again, as a benchmark.
         programs, artifacts = build(source, *["--examples", "--bench=*"] * form.is_long)
@@ -258,9 +259,9 @@ def install(source, tool, environment=None):
 
 
 @functools.cache
-def released(commit):
-    """Returns the server of that commit, and compiles it if the cache does not have it."""
-    command = [cache.CHECKOUT / "tests/install", "released", commit]
+def released(release):
+    """Returns the server of that release, and compiles it if the cache does not have it."""
+    command = [cache.CHECKOUT / "tests/install", "released", RELEASES[release]]
     return Path(subprocess.check_output(command, env={**os.environ, **C}, text=True).strip()) / "meerkat"
 
 
@@ -322,6 +323,10 @@ def dist_build(plan):
     """One build for all three programs. `route` adds the features of the tests' crates to some dependencies."""
     return preparation(plan, "dist", ["cargo", "build", "--locked", "--workspace", "--profile", "dist",
                                       "--bin", "meerkat", "--bin", "meerkatctl", "--bin", "route"])
+
+
+def mdbook(plan):
+    return preparation(plan, "mdbook", ["packaging/manual/build", "--prepare"])
 
 
 def dist_program(name):
@@ -395,7 +400,8 @@ def admin(plan):
     apart = ADMIN_JOBS if plan.form.is_long else {}
     rest = [f"--ignore={directory}" for directories in apart.values() for directory in directories]
     # Each of its servers has eight listeners.
-    return [pytest_job(plan, name, "admin", 3 if name in apart else 5, 2, *paths, *selection, environment=admin_sizes(plan))
+    return [pytest_job(plan, name, "admin", 3 if name in apart else 5, 2, *paths, *selection, environment=admin_sizes(plan),
+                       builds=(mdbook(plan),))
             for name, paths in (apart | {"admin": rest}).items()]
 
 
@@ -432,16 +438,16 @@ def chaos(plan):
 
 
 def upgrade(plan):
-    def rolling(name, commit, store, fault="upgrade", seconds=plan.form.upgrade_seconds):
-        return chaos_job(plan, f"upgrade-{name}", seconds, "--released", released(commit), "--store", store, fault)
+    def rolling(name, release, store, fault="upgrade", seconds=plan.form.upgrade_seconds):
+        return chaos_job(plan, f"upgrade-{name}", seconds, "--released", released(release), "--store", store, fault)
 
     # The releases are compiled only for a user who can run them.
     if root():
         return [job(plan, "upgrade", [], needs=(root,))]
     tokens = job(plan, "upgrade-tokens", ["tests/interop/network/run", "tokens_of_the_well_known_cookie_end_with_the_upgrade"],
-                 environment={"MEERKAT_RELEASED": str(released("e7a1fcc9"))}, needs=(namespaces,))
-    return [*(rolling(commit, commit, "postgres") for commit in RELEASES), rolling("sqlite", RELEASES[-1], "sqlite"),
-            rolling("differing", "e7a1fcc9", "sqlite", "upgrade-differing", plan.form.upgrade_seconds // 2), tokens]
+                 environment={"MEERKAT_RELEASED": str(released("0.3"))}, needs=(namespaces,))
+    return [*(rolling(release, release, "postgres") for release in RELEASES), rolling("sqlite", LATEST, "sqlite"),
+            rolling("differing", "0.3", "sqlite", "upgrade-differing", plan.form.upgrade_seconds // 2), tokens]
 
 
 def chaos_job(plan, name, seconds, *arguments):
@@ -467,7 +473,7 @@ def packaging(plan):
     if not plan.form.is_long:
         return [files]
     whole = replace(files, command=[*files.command, "all"], needs=(namespaces,),
-                    builds=(preparation(plan, "debian", ["tests/deploy/packaging/make-root", "--prepare"]),))
+                    builds=(preparation(plan, "debian", ["tests/deploy/packaging/make-root", "--prepare"]), mdbook(plan)))
     return [files, replace(whole, name="packaging/release")] if namespaces() else [whole]
 
 
@@ -496,7 +502,9 @@ def docker(plan):
 
 def guides(plan):
     machine = preparation(plan, "guide-machine", ["tests/deploy/guides/install.py", "--prepare"])
-    return [as_shipped(plan, job(plan, "guides", ["tests/deploy/guides/run"], limit=3600, needs=(namespaces,), builds=(machine,)))]
+    earlier = {} if root() else {"MEERKAT_RELEASED": str(released(LATEST))}
+    return [as_shipped(plan, job(plan, "guides", ["tests/deploy/guides/run"], limit=3600, needs=(namespaces,),
+                                 builds=(machine, mdbook(plan)), environment=earlier))]
 
 
 def helm(plan):
