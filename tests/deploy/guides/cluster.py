@@ -216,7 +216,7 @@ def chat_across_nodes(guide, hosts, work):
 def create_users(host):
     """Three users write in a circle. Some messages go to the last user, who stays offline until the end."""
     for username in ("nurse", "tybalt"):
-        host.shell(f"meerkatctl account registerUser --username {username}", f"{PASSWORD}\n")
+        host.shell(f"meerkatctl account registerUser --domain {DOMAIN} --username {username}", f"{PASSWORD}\n")
     pairs = [("juliet", "romeo"), ("romeo", "nurse"), ("nurse", "juliet")]
     return [*(User(sender, ["tybalt", *[recipient] * 49]) for sender, recipient in pairs), User("tybalt")]
 
