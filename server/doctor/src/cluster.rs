@@ -1,7 +1,7 @@
 //! Checks the cluster configuration, this node's advertised address, and connectivity to the other
 //! nodes.
 
-use std::net::{IpAddr, SocketAddr};
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::path::Path;
 use std::time::Duration;
 
@@ -238,10 +238,14 @@ async fn check_advertised_address(part: &ClusterPlan) -> Option<Finding> {
             ));
         }
     };
-    let is_only_member = found
+    // Debian's installer maps the machine's own name to this address, and only in its own hosts
+    // file. That says nothing about what other machines resolve.
+    let is_own_name = part.address.parse::<SocketAddr>().is_err()
+        && found.contains(&Ipv4Addr::new(127, 0, 1, 1).into());
+    let is_local = found
         .iter()
         .all(|address| address.is_loopback() || address.is_unspecified());
-    is_only_member.then(|| {
+    (is_local && !is_own_name).then(|| {
         Finding::warning(
             CHECK,
             format!(

@@ -248,6 +248,9 @@ def upgrade(guide, hosts, chat):
         assert upgraded == {other.node for other in hosts[:number + 1]}, host.nodes()
         host.shell(f"cmp /proc/$(cat /run/meerkat.pid)/exe {MEERKAT}")
         spread(chat, hosts)
+    # The machine resolves its own name to 127.0.1.1. The exit code depends on other checks.
+    report = hosts[0].shell("meerkatctl doctor || true")
+    assert hosts[1].name in report and "advertised address" not in report, report
 
 
 def replace(guide, hosts, chat, names):
