@@ -30,8 +30,9 @@ pub enum SetupError {
     Overridden(&'static str),
     /// The file was customized, and is not replaced. `settings` is what setup would have written.
     #[error(
-        "{file} was edited, or serves a domain that may be in use, so nothing was changed. Delete it to start \
-         over, or merge these settings into it; then run this command again:\n\n{}",
+        "{file} was edited, or serves a domain that may be in use, so nothing was changed. To add a domain \
+         to it, see docs/configure/virtual-hosts.md. Otherwise, delete it to start over, \
+         or merge these settings into it; then run this command again:\n\n{}",
         .settings.trim_end()
     )]
     OwnFile { file: PathBuf, settings: String },
