@@ -38,7 +38,8 @@ class SpeedTest(unittest.TestCase):
 
     def test_every_threshold_is_in_a_suite_that_the_part_runs(self):
         known = (*(f"{directory}/" for directory in (*thresholds.WHOLE_PARTS, *thresholds.PYTHON_SUITES)), *OTHER_PLACES)
-        sources = [name for name in scripts.list_files(TESTS.parent) if name.startswith("tests/") and not name.startswith(known)]
+        sources = [name for name in scripts.list_files(TESTS.parent) if name.startswith("tests/") and not name.startswith(known)
+                   and not name.endswith(".md")]
         use = re.compile(rb"\bspeed(\.|::| import )(assert_under|is_checked)")
         forgotten = [name for name in sources if use.search((TESTS.parent / name).read_bytes())]
         self.assertEqual(forgotten, [], "add their suites to tests/runner/suite/thresholds.py and to `speed` in parts.py")

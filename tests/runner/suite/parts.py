@@ -401,7 +401,7 @@ def admin(plan):
     rest = [f"--ignore={directory}" for directories in apart.values() for directory in directories]
     # Each of its servers has eight listeners.
     return [pytest_job(plan, name, "admin", 3 if name in apart else 5, 2, *paths, *selection, environment=admin_sizes(plan),
-                       builds=(mdbook(plan),))
+                       builds=(mdbook(plan),) * plan.form.is_long)
             for name, paths in (apart | {"admin": rest}).items()]
 
 

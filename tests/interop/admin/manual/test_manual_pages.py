@@ -1,4 +1,5 @@
-"""The Markdown of the manual: its index, its length, and the page that is generated from the OpenAPI document."""
+"""The Markdown of the manual: its links, its index, its length, and the page that is generated from the OpenAPI document."""
+import functools
 import re
 import subprocess
 from pathlib import Path
@@ -19,6 +20,27 @@ LOOK_UP = ("development/", "reference/", "SECURITY.md", "operate/runbooks.md", "
 
 def hand_written_words(page):
     return 0 if page in GENERATED else len(GENERATED_REGION.sub("", page.read_text()).split())
+
+
+def prose(page):
+    return re.sub(r"(?ms)^ *```.*?^ *```", "", page.read_text())
+
+
+@functools.cache
+def anchors(page):
+    """Returns the anchors of the headings, as GitHub and mdBook derive them."""
+    headings = re.findall(r"(?m)^#+ (.+)$", prose(page))
+    return {re.sub(r"\]\([^)]*\)|[^\w\- ]", "", heading.lower()).replace(" ", "-") for heading in headings}
+
+
+def test_every_link_leads_to_a_file_and_a_heading():
+    broken = []
+    for page in PAGES + TOP_LEVEL + [ROOT / "tests/README.md", ROOT / "helm/meerkat/README.md"]:
+        for path, anchor in re.findall(r"\]\(([^)#\s:]*)(?:#([^)\s]+))?\)", prose(page)):
+            target = (page.parent / path).resolve() if path else page
+            if not target.is_file() or anchor and anchor not in anchors(target):
+                broken.append(f"{page.relative_to(ROOT)}: {path}#{anchor}")
+    assert broken == []
 
 
 def test_the_index_lists_every_page():

@@ -11,6 +11,8 @@ from support.browser import DESKTOP, PHONE, Browser
 
 ROOT = Path(__file__).parents[4]
 BUILD = ROOT / "packaging/manual/build"
+# The first build compiles mdBook.
+pytestmark = pytest.mark.long
 
 
 class Page(HTMLParser):
@@ -78,7 +80,6 @@ def test_a_directory_with_other_files_is_not_emptied(tmp_path):
     assert (tmp_path / "notes.txt").read_text() == "mine"
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("size", [DESKTOP, PHONE])
 def test_the_search_finds_the_page_for_a_task(site, reader, size):
     for words, page in {"fail2ban": "operate/hardening", "caddy": "configure/reverse-proxy", "uninstall": "install/debian",
@@ -93,7 +94,6 @@ def test_the_search_finds_the_page_for_a_task(site, reader, size):
         assert reader.problems() == []
 
 
-@pytest.mark.long
 def test_every_page_fits_a_phone(site, pages, reader):
     reader.open((site / "index.html").as_uri(), PHONE)
     too_wide = []
