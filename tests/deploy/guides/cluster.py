@@ -18,7 +18,7 @@ from sandbox import shell
 # isort: split
 from meerkat_tests.daemon import spawn
 from meerkat_tests.programs import MEERKAT
-from meerkat_tests.releases import RELEASES
+from meerkat_tests.releases import LATEST, RELEASES
 from meerkat_tests.waiting import eventually
 
 GATEWAY = "203.0.113.1"
@@ -141,8 +141,7 @@ def prepare(work):
     if released := os.environ.get("MEERKAT_RELEASED"):
         directory = Path(released).resolve().parent
     else:
-        *_, commit = RELEASES.values()
-        directory = subprocess.check_output([sandbox.ROOT / "tests/install", "released", commit], text=True).strip()
+        directory = subprocess.check_output([sandbox.ROOT / "tests/install", "released", RELEASES[LATEST]], text=True).strip()
     (work / "released").symlink_to(directory)
 
 
