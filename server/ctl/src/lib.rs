@@ -202,14 +202,17 @@ fn parse() -> Result<Arguments, clap::Error> {
         });
         command.mut_subcommands(takes_any)
     }
-    let mut command = help::overview::with_overview(takes_any(Arguments::command()));
+    let mut command = takes_any(Arguments::command());
     let words: Vec<_> = std::env::args_os().collect();
-    let matches = command
-        .try_get_matches_from_mut(&words)
-        .map_err(|mut error| {
-            help::suggestions::improve(&mut error, &command, words.get(1..).unwrap_or_default());
-            error
-        })?;
+    let matches = command.try_get_matches_from_mut(&words).or_else(|_| {
+        // Clap reports help as an error. Only then is the overview worth its rendering time.
+        command = help::overview::with_overview(takes_any(Arguments::command()));
+        command.try_get_matches_from_mut(&words)
+    });
+    let matches = matches.map_err(|mut error| {
+        help::suggestions::improve(&mut error, &command, words.get(1..).unwrap_or_default());
+        error
+    })?;
     let parsed = Arguments::from_arg_matches(&matches);
     Ok(Arguments {
         has_socket_option: matches.value_source("socket") == Some(ValueSource::CommandLine),
