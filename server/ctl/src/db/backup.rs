@@ -129,7 +129,10 @@ fn outcome(contents: &BackupContents, with_files: bool, message: String) -> Outc
         lines.push(line("cold archive", count(&contents.cold)));
         lines.push(line(
             "certificates",
-            format!("{} files created by the server", contents.tls.files),
+            format!(
+                "{} files created by the server; those from ACME are in the database",
+                contents.tls.files
+            ),
         ));
     }
     lines.push(message.clone());
