@@ -86,6 +86,9 @@ pub struct Phones {
     /// Time between a typing notice and its message, in seconds.
     #[arg(long, default_value_t = 0.05)]
     typing: f64,
+    /// Time between closing a session and the app's next start, in seconds.
+    #[arg(long, default_value_t = 0.0)]
+    away: f64,
     /// Send each stanza in a write of its own.
     #[arg(long)]
     separate_writes: bool,
@@ -224,6 +227,7 @@ impl Phones {
         let mut settings = BTreeMap::from([
             ("accounts", json!(self.accounts)),
             ("across", json!(self.across)),
+            ("away", json!(self.away)),
             ("cold", json!(self.cold)),
             ("users", json!(self.users)),
             ("separate writes", json!(self.separate_writes)),

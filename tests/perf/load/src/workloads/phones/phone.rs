@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use tokio::sync::{mpsc, oneshot};
+use tokio::time::sleep;
 
 use super::app::App;
 use super::fleet::Shared;
@@ -133,7 +134,11 @@ impl Phone {
     /// Replaces the session. Returns the time from connecting until the app start is complete.
     async fn restart(&mut self) -> Result<Duration> {
         self.settle().await;
+        let was_online = self.app.is_some();
         self.close().await;
+        if was_online && !self.shared.away_time.is_zero() {
+            sleep(self.shared.away_time).await;
+        }
         let begin = Instant::now();
         let mut app = App::log_in(self.shared.clone(), self.number).await?;
         app.start().await?;
