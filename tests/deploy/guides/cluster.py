@@ -11,16 +11,17 @@ import subprocess
 from pathlib import Path
 
 import sandbox
-from chatting import DOMAIN, PASSWORD, Chat, User
-from public_services import ACME_DIRECTORY, link_pebble, publish, start_ca, start_name_server
+from public_services import ACME_DIRECTORY, TRUSTED, link_pebble, publish, start_ca, start_name_server
 from sandbox import shell
 
 # isort: split
+from meerkat_tests.chatting import Chat, Service, User
 from meerkat_tests.daemon import spawn
 from meerkat_tests.programs import MEERKAT
 from meerkat_tests.releases import LATEST, RELEASES
 from meerkat_tests.waiting import eventually
 
+DOMAIN, PASSWORD = "example.org", "wherefore-art-thou"
 GATEWAY = "203.0.113.1"
 # Each host has its own. They are below the host's directory, where `scp` finds them.
 PRIVATE_DIRECTORIES = ["/etc/meerkat", "/var/lib/meerkat", "/var/backups", "/run"]
@@ -125,7 +126,7 @@ def main():
         form(guide, hosts, work / "released")
         get_certificate(guide, hosts, names)
         upload = chat_across_nodes(guide, hosts, work)
-        with Chat(create_users(hosts[0])) as chat:
+        with Chat(create_users(hosts[0]), sandbox.TIMEOUT_SECONDS) as chat:
             spread(chat, hosts)
             upgrade(guide, hosts, chat)
             replace(guide, hosts, chat, names)
@@ -217,7 +218,8 @@ def create_users(host):
     for username in ("nurse", "tybalt"):
         host.shell(f"meerkatctl account registerUser --domain {DOMAIN} --username {username}", f"{PASSWORD}\n")
     pairs = [("juliet", "romeo"), ("romeo", "nurse"), ("nurse", "juliet")]
-    return [*(User(sender, ["tybalt", *[recipient] * 49]) for sender, recipient in pairs), User("tybalt")]
+    service = Service(DOMAIN, PASSWORD, TRUSTED)
+    return [*(User(service, sender, ["tybalt", *[recipient] * 49]) for sender, recipient in pairs), User(service, "tybalt")]
 
 
 def spread(chat, hosts):

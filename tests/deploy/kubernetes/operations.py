@@ -1,9 +1,7 @@
 """What an operator has at hand: helm, kubectl, a look into pods, and users who write to each other meanwhile."""
-import json
 import os
 import shlex
 import subprocess
-import sys
 import time
 from contextlib import contextmanager
 from datetime import datetime
@@ -12,12 +10,15 @@ from pathlib import Path
 import cert_manager
 import control_plane
 import network
-from client import PASSWORD
+from client import PASSWORD, TRUSTING
 from dns import NameServer
 from kubelet import Kubelet
+from meerkat_tests.chatting import Chat, Service, User
 from proxy import Proxy
 
 PAIRS = 6
+# How long after the last message all acknowledged ones may take to arrive.
+ARRIVAL_SECONDS = 60
 # The variables that name the programs, by major version.
 HELMS = {3: "MEERKAT_TESTS_HELM", 4: "MEERKAT_TESTS_HELM4"}
 
@@ -81,16 +82,19 @@ class Operator:
     @contextmanager
     def load(self, name="meerkat", namespace="default"):
         """Users write to each other by the load balancer until the end. What they were promised has to have held."""
-        program = [sys.executable, "-B", Path(__file__).with_name("load.py"), self.balancer(name, namespace), str(PAIRS)]
-        users = subprocess.Popen(program, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
-        try:
-            users.stdout.readline()
+        service, address = Service("localhost", PASSWORD, TRUSTING), self.balancer(name, namespace)
+        receivers = [User(service, f"receiver{number}") for number in range(PAIRS)]
+        senders = [User(service, f"sender{number}", [f"receiver{number}"]) for number in range(PAIRS)]
+        with Chat(receivers + senders, ARRIVAL_SECONDS) as chat:
+            for user in chat.users:
+                chat.connect(user, [address])
+            chat.assert_delivered(receivers)
             yield
-            found = json.loads(users.communicate(timeout=300)[0])
-        finally:
-            users.kill()
-        say("users: {sent} messages sent, {acknowledged} acknowledged, {refused} refused, {resumed} sessions resumed, "
-            "longest without a server {longest_out:.1f} s".format(**found))
-        assert not found["faults"], "users: " + "; ".join(found["faults"][:10])
+            chat.stop_writing()
+            acknowledged = chat.assert_delivered(receivers)
+        say(f"users: {sum(user.sent for user in senders)} messages sent, {acknowledged} acknowledged, "
+            f"{sum(len(user.refused) for user in senders)} refused, "
+            f"{sum(user.resumptions for user in receivers)} sessions resumed, "
+            f"longest without a server {max(user.longest_offline_seconds for user in chat.users):.1f} s")
         # Where all servers are away at once, most of the time may be theirs.
-        assert found["acknowledged"] > 5 * PAIRS, "the users hardly got to write"
+        assert acknowledged > 5 * PAIRS, "the users hardly got to write"

@@ -36,9 +36,9 @@ class Stream:
         await stream._restart()
         return stream
 
-    async def start_tls(self, ca, certificate=None):
-        """`certificate` is a file with the client's key and chain."""
-        context = ssl.create_default_context(cafile=ca)
+    async def start_tls(self, trust, certificate=None):
+        """`trust` is a CA file or an `SSLContext`. `certificate` is a file with the client's key and chain."""
+        context = trust if isinstance(trust, ssl.SSLContext) else ssl.create_default_context(cafile=trust)
         if certificate:
             context.load_cert_chain(certificate)
         await self.exchange("<starttls xmlns='urn:ietf:params:xml:ns:xmpp-tls'/>")
