@@ -53,7 +53,7 @@ class User:
         self.faults, self.sent, self.resumptions, self.longest_offline_seconds = [], 0, 0, 0.0
         # The address to which the session is connected.
         self.address = None
-        self._connections, self._session, self._task, self._offline_since = itertools.count(), None, None, None
+        self._session, self._task, self._offline_since = None, None, None
 
     async def connect(self, addresses):
         """Drops the connection, and from now on tries the addresses in turn."""
@@ -111,8 +111,10 @@ class User:
         stream.send("<presence/>")
 
     async def _write(self, stream):
+        # The server may still have messages that an earlier `User` of this account has sent, so the IDs must differ.
+        connection = time.monotonic_ns()
         # The presence was the first stanza.
-        connection, counts = next(self._connections), itertools.count(2)
+        counts = itertools.count(2)
         while self.is_writing:
             if len(self.in_flight) < WINDOW:
                 self.sent += 1
