@@ -12,7 +12,7 @@ CONFIGURED = {"websocket": {"extra_paths": ["/chat/ws/", "/ws-xmpp"]}, "bosh": {
 
 @pytest.mark.long
 @pytest.mark.parametrize("modules, websocket, bosh, unused", [
-    ({}, ["/xmpp-websocket", "/ws", "/websocket/"], ["/bosh"], "/chat"),
+    ({}, ["/xmpp-websocket", "/ws", "/websocket/"], ["/bosh"], "/chat/ws"),
     (CONFIGURED, ["/chat/ws"], ["/chat/"], "/ws"),
 ])
 def test_endpoints_are_served_at_each_path(new_target, modules, websocket, bosh, unused):
