@@ -11,6 +11,9 @@ from meerkat_tests.xmpp import Sessions
 
 pytestmark = pytest.mark.long
 REFUSAL = "it is a connection pooler in transaction or statement mode, which is not supported: use session mode"
+# This finds the writer's connection only while its last statement is a save.
+TERMINATE_WRITER = """SELECT pg_terminate_backend(pid) FROM pg_stat_activity
+                      WHERE datname = current_database() AND query ~ 'meerkat_(try_save|save_batch)'"""
 
 
 def query_archives_at_once(node, count=30):
@@ -33,11 +36,14 @@ def test_small_session_pool_fails_no_query_and_has_room_for_the_writer(postgres,
     with PgBouncer(database, default_pool_size=4) as pooler:
         node = new_node(pooler.url).start()
         account = query_archives_at_once(node)
-
-        writer = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE query ~ 'meerkat_[a]dmit'"
-        assert database.execute(writer) == "t"
         with Sessions() as sessions, ThreadPoolExecutor() as threads:
             client = sessions.log_in(account)
+
+            def disconnect_writer():
+                messages.received(client, messages.send(client, account.jid, "<body>before</body>"))
+                return database.execute(TERMINATE_WRITER) == "t"
+
+            eventually(disconnect_writer, "the writer's connection to end")
             reads = [threads.submit(node.call, "account/countUsers", domain=account.domain) for _ in range(50)]
             messages.received(client, messages.send(client, account.jid, "<body>after</body>"))
             assert {read.result() for read in reads} == {30}
