@@ -6,6 +6,7 @@
 
 use libfuzzer_sys::fuzz_target;
 use meerkat_fuzz::{oracle, tape};
+use xmpp_core::xml::Fault;
 use xmpp_core::{Frame, Limits, Scanner};
 
 const HEADER: &str =
@@ -37,6 +38,14 @@ fuzz_target!(|data: &[u8]| {
                 oracle::read(&format!("{OTHER_HEADER}{canonical}</s:stream>")),
                 expected
             );
+        }
+        // A client's stanza is refused if the parsers of its recipients would reject it.
+        Ok(Some(Frame::Malformed(refused))) if refused.fault == Fault::Children => {
+            let mut reply = Vec::new();
+            let error = refused.error_reply().expect("a message gets an error");
+            error.write(&mut reply);
+            let reply = String::from_utf8(reply).expect("canonical bytes are UTF-8");
+            assert!(oracle::read(&format!("{HEADER}{reply}</stream:stream>")).is_some());
         }
         Err(error) => {
             let bounded = error.condition == xmpp_core::StreamCondition::PolicyViolation;
