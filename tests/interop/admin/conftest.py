@@ -4,8 +4,19 @@ from meerkat_tests.databases import PostgresServer
 from meerkat_tests.dns import EmptyNameServer
 from meerkat_tests.server import Server
 from meerkat_tests.xmpp import Sessions
+from ports import release_ports, reserved_ports
 from support.browser import Browser
 from support.generated_client import generate
+
+
+@pytest.fixture(autouse=True)
+def ports_of_test(request):
+    """Releases the ports that a test has reserved. Fixtures with a wider scope have reserved theirs before."""
+    earlier = reserved_ports()
+    yield
+    # The shared browser's page keeps polling its port.
+    if "browser" not in request.fixturenames:
+        release_ports(reserved_ports() - earlier)
 
 
 @pytest.fixture(scope="session")
@@ -17,7 +28,7 @@ def server(tmp_path_factory):
 
 
 @pytest.fixture
-def start_server(request, tmp_path):
+def start_server(tmp_path):
     """Starts further servers, with changes to the default configuration. They stop at the end of the test."""
     started = []
 
@@ -28,9 +39,6 @@ def start_server(request, tmp_path):
     yield start
     for own in started:
         own.stop()
-        # The shared browser's page keeps polling its port.
-        if "browser" not in request.fixturenames:
-            own.release_ports()
         own.assert_no_secrets_in_log()
 
 

@@ -19,6 +19,10 @@ def free_port():
     raise RuntimeError(f"no free port in {_own_range()} outside net.ipv4.ip_local_port_range")
 
 
+def reserved_ports():
+    return set(_reservations)
+
+
 def release_ports(ports):
     """Ends reservations of this process, for a suite that would otherwise use up its range."""
     for port in _reservations.keys() & ports:

@@ -20,8 +20,7 @@ def stopped(name_server, tmp_path):
         server.configure(local(name_server, settings))
         return findings(server, check, is_running=False)
 
-    yield diagnose
-    server.release_ports()
+    return diagnose
 
 
 @pytest.fixture

@@ -60,7 +60,6 @@ def test_each_domain_needs_a_usable_key(tmp_path, hosts, own, error):
     server = Server(tmp_path, {"general": {"hosts": hosts}, "auth": {"directory": "jwt"}, "domain": [domain]})
     done = subprocess.run([server.program, "--check", "--config", server.config, "--data", server.data],
                           capture_output=True, text=True)
-    server.release_ports()
     assert f" {error}: " in done.stderr if error else done.returncode == 0
 
 

@@ -121,5 +121,4 @@ def test_the_check_passes_without_its_database(tmp_path):
     postgres = {"main": "postgres", "postgres": {"url": f"postgres://meerkat@127.0.0.1:{free_port()}/meerkat"}}
     server = Server(tmp_path, {"storage": postgres, "auth": JWT})
     warning, note = check(server)
-    server.release_ports()
     assert "a JWT with a bare name" in warning and note.startswith("# note: groups and added domains were not checked")
