@@ -14,6 +14,16 @@ const HEADER: &str =
 const OTHER_HEADER: &str =
     "<s:stream xmlns='jabber:client' xmlns:s='http://etherx.jabber.org/streams' xmlns:p='urn:o'>";
 
+/// Text in place of a namespace name is the only reason for a refusal that the tape can generate.
+fn declares_text_as_namespace(document: &str) -> bool {
+    let mut values = document.split("xmlns").skip(1).filter_map(|rest| {
+        let quote = rest.chars().find(|it| matches!(it, '\'' | '"'))?;
+        rest.split(quote).nth(1)
+    });
+    let schemes = ["urn:", "jabber:", "http:"];
+    values.any(|value| !value.is_empty() && !schemes.iter().any(|it| value.starts_with(it)))
+}
+
 fuzz_target!(|data: &[u8]| {
     let content = tape::content(&mut tape::Tape(data));
     // rxml mishandles carriage returns: see xmpp-core/tests/properties/oracle.rs.
@@ -41,6 +51,10 @@ fuzz_target!(|data: &[u8]| {
         }
         // A client's stanza is refused if the parsers of its recipients would reject it.
         Ok(Some(Frame::Malformed(refused))) if refused.fault == Fault::Children => {
+            assert!(
+                declares_text_as_namespace(&original),
+                "refused {original:?}"
+            );
             let mut reply = Vec::new();
             let error = refused.error_reply().expect("a message gets an error");
             error.write(&mut reply);
