@@ -18,8 +18,8 @@ SM = "urn:xmpp:sm:3"
 SEND_INTERVAL_SECONDS = 0.1
 # The number of a user's messages that may be unacknowledged.
 WINDOW = 20
-# A client tries the next address after this time without an answer.
-PATIENCE_SECONDS = 15
+# A client tries the next address after this time without an answer or an acknowledgement.
+PATIENCE_SECONDS = 10
 
 
 @dataclass(frozen=True)
@@ -48,7 +48,7 @@ class User:
         self.is_writing, self._resumes = bool(recipients), not recipients
         # The IDs of messages. `acknowledged` has the recipient of each.
         self.acknowledged, self.refused, self.received = {}, set(), set()
-        # The messages of this connection that await their acknowledgement: stanza count, ID and recipient.
+        # The messages of this connection that await their acknowledgement: stanza count, ID, recipient and time of sending.
         self.in_flight = []
         self.faults, self.sent, self.resumptions, self.longest_offline_seconds = [], 0, 0, 0.0
         # The address to which the session is connected.
@@ -115,11 +115,13 @@ class User:
         connection = time.monotonic_ns()
         # The presence was the first stanza.
         counts = itertools.count(2)
-        while self.is_writing:
-            if len(self.in_flight) < WINDOW:
+        while self.is_writing or self.in_flight:
+            if self.in_flight and time.monotonic() - self.in_flight[0][3] > PATIENCE_SECONDS:
+                raise TimeoutError(f"no acknowledgement of {self.in_flight[0][1]}")
+            if self.is_writing and len(self.in_flight) < WINDOW:
                 self.sent += 1
                 message, recipient = f"{self.username}/{connection}/{self.sent}", next(self._recipients)
-                self.in_flight.append((next(counts), message, recipient))
+                self.in_flight.append((next(counts), message, recipient, time.monotonic()))
                 stream.send(f"<message to='{recipient}@{self.service.domain}' type='chat' id='{message}'>"
                             f"<body>{message}</body></message><r xmlns='{SM}'/>")
             await asyncio.sleep(SEND_INTERVAL_SECONDS)
@@ -134,7 +136,7 @@ class User:
             self._session.handled += name(element) in ("message", "presence", "iq")
             if name(element) == "a":
                 while self.in_flight and self.in_flight[0][0] <= int(element.get("h")):
-                    _, message, recipient = self.in_flight[0]
+                    _, message, recipient, _ = self.in_flight[0]
                     self.acknowledged[message] = recipient
                     del self.in_flight[0]
             elif name(element) == "r":
