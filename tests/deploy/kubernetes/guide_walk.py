@@ -16,7 +16,7 @@ from concurrent.futures import ThreadPoolExecutor
 from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
-from client import PASSWORD, Client
+from client import PASSWORD, logged_in
 from guide import Guide
 from meerkat_tests.openssl import self_sign
 from observations import is_cluster, pods, until
@@ -207,7 +207,8 @@ class Reader(Shell):
         address = address or self.operator.balancer("meerkat", self.namespace)
 
         async def log_in():
-            (await Client.login(address, "juliet", DOMAIN, port)).close()
+            async with logged_in(address, "juliet", DOMAIN, port):
+                pass
 
         def is_reachable():
             try:

@@ -1,8 +1,9 @@
 """A release on replicated SQLite, in a Kubernetes namespace of its own."""
 import asyncio
-from contextlib import closing
 
-from client import CLIENT, PASSWORD, SM, Client
+from client import PASSWORD, logged_in
+from meerkat_tests.chatting import SM
+from meerkat_tests.stream import name
 from meerkat_tests.waiting import until
 from observations import is_cluster, pods, were_one_by_one
 from releases import CHART
@@ -48,7 +49,7 @@ def wait_for_cluster(operator):
 
 
 def addresses(operator):
-    return {name: pod["status"]["podIP"] for name, pod in pods(operator, "meerkat", NAMESPACE).items()}
+    return {pod_name: pod["status"]["podIP"] for pod_name, pod in pods(operator, "meerkat", NAMESPACE).items()}
 
 
 def run(exchange):
@@ -57,24 +58,27 @@ def run(exchange):
 
 async def send_offline_message(address, body):
     """Returns once the server has acknowledged the message."""
-    with closing(await Client.login(address, "sender0")) as client:
-        await client.bind("offline")
-        client.send(f"<message to='juliet@localhost' type='chat'><body>{body}</body></message>")
+    async with logged_in(address, "sender0") as stream:
+        await stream.bind("offline")
+        stream.send(f"<enable xmlns='{SM}'/><message to='juliet@localhost' type='chat'><body>{body}</body></message>")
 
         async def is_acknowledged():
-            return (await client.ask("<r xmlns='urn:xmpp:sm:3'/>", SM + "a")).get("h") == "1"
+            stream.send(f"<r xmlns='{SM}'/>")
+            while name(answer := await stream.read()) != "a":
+                pass
+            return answer.get("h") == "1"
 
         await until(is_acknowledged, "the acknowledgement")
-        client.send("</stream:stream>")
+        stream.send("</stream:stream>")
 
 
 async def receive_offline_messages(address, count):
-    with closing(await Client.login(address, "juliet")) as client:
-        await client.bind("offline")
-        client.send("<presence/>")
+    async with logged_in(address, "juliet") as stream:
+        await stream.bind("offline")
+        stream.send("<presence/>")
         bodies = []
         while len(bodies) < count:
-            if body := (await client.next()).findtext(CLIENT + "body"):
+            if body := (await stream.read()).findtext("{jabber:client}body"):
                 bodies.append(body)
-        client.send("</stream:stream>")
+        stream.send("</stream:stream>")
         return bodies
