@@ -2,21 +2,11 @@
 import pytest
 from meerkat_tests.databases import PostgresServer
 from meerkat_tests.dns import EmptyNameServer
+from meerkat_tests.programs import TEST_BUILD
 from meerkat_tests.server import Server
 from meerkat_tests.xmpp import Sessions
-from ports import release_ports, reserved_ports
 from support.browser import Browser
 from support.generated_client import generate
-
-
-@pytest.fixture(autouse=True)
-def ports_of_test(request):
-    """Releases the ports that a test has reserved. Fixtures with a wider scope have reserved theirs before."""
-    earlier = reserved_ports()
-    yield
-    # The shared browser's page keeps polling its port.
-    if "browser" not in request.fixturenames:
-        release_ports(reserved_ports() - earlier)
 
 
 @pytest.fixture(scope="session")
@@ -40,6 +30,13 @@ def start_server(tmp_path):
     for own in started:
         own.stop()
         own.assert_no_secrets_in_log()
+
+
+@pytest.fixture
+def short_minutes(monkeypatch):
+    """Shortens the minutes of the servers that the test starts. Only a debug build can do this."""
+    monkeypatch.setenv("MEERKAT_TESTS_SHORT_MINUTES", "1")
+    monkeypatch.setattr(Server, "program", TEST_BUILD / "meerkat")
 
 
 @pytest.fixture(scope="session")

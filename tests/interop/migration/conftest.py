@@ -57,7 +57,6 @@ def new_target(request, tmp_path):
     yield create
     for target in targets:
         target.stop()
-        target.release_ports()
     for target in targets:
         target.assert_no_secrets_in_log()
 

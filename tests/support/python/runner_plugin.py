@@ -1,5 +1,16 @@
-"""A pytest plugin for the parts of tests/run: the option `--long`, and the lines that the runner reads."""
+"""A pytest plugin for the parts of tests/run: the option `--long`, the release of ports, and the lines that the runner reads."""
 import pytest
+from ports import release_ports, reserved_ports
+
+
+@pytest.fixture(autouse=True)
+def ports_of_test(request):
+    """Releases the ports that a test has reserved. Fixtures with a wider scope have reserved theirs before."""
+    earlier = reserved_ports()
+    yield
+    # The shared browser's page keeps polling its port.
+    if "browser" not in request.fixturenames:
+        release_ports(reserved_ports() - earlier)
 
 
 def pytest_addoption(parser):

@@ -6,16 +6,13 @@ import pytest
 from meerkat_tests.server import ADMIN, DOMAIN, Server, merge
 from meerkat_tests.waiting import TIMEOUT
 from support.clusters import start_cluster, storage
-from support.upkeep import as_seen_by, await_runs, needs_root, shorten_minutes, upload, with_small_disk
+from support.upkeep import as_seen_by, await_runs, needs_root, upload, with_small_disk
 
 ALERTS = {"admin": {"alerts": True}, "modules": {"upload": {"total_bytes": 1000}}}
 # More than a problem or a recovery needs to count.
 ROUNDS = 7
 
-
-@pytest.fixture(autouse=True)
-def short_minutes(monkeypatch):
-    shorten_minutes(monkeypatch)
+pytestmark = pytest.mark.usefixtures("short_minutes")
 
 
 def about(session, check):

@@ -15,12 +15,9 @@ from meerkat_tests.server import DOMAIN, Server, merge
 from meerkat_tests.waiting import TIMEOUT, eventually
 from support.clusters import start_cluster
 from support.findings import findings, has
-from support.upkeep import as_seen_by, await_runs, needs_root, shorten_minutes, upload, with_small_disk
+from support.upkeep import as_seen_by, await_runs, needs_root, upload, with_small_disk
 
-
-@pytest.fixture(autouse=True)
-def short_minutes(monkeypatch):
-    shorten_minutes(monkeypatch)
+pytestmark = pytest.mark.usefixtures("short_minutes")
 
 
 @pytest.fixture

@@ -97,7 +97,6 @@ def services_that_trust(chain, folder, name_server):
             settings["modules"] = {"filter": {"url": f"https://{at['https']}/", "ca": ca}}
         server = Server(folder, settings)
         output = subprocess.run(server.offline_command("doctor"), capture_output=True, text=True, timeout=TIMEOUT).stdout
-        server.release_ports()
         if not chain.lists:
             source = f"mysql://app@{at['mysql']}/old?ssl-mode=verify_identity&ssl-ca={ca}"
             words = [MEERKATCTL, "import", "prosody", source, "--dry-run", "--config", "/dev/null", "--data", folder / "new"]

@@ -1,21 +1,14 @@
-"""Servers whose backups and alerts take seconds instead of minutes, and disks that a test can fill."""
+"""Helpers for the tests of backups and alerts, and disks that a test can fill."""
 import os
 from pathlib import Path
 from urllib.parse import urlsplit
 
 import pytest
 from meerkat_tests import http
-from meerkat_tests.programs import TEST_BUILD
-from meerkat_tests.server import DOMAIN, Server
+from meerkat_tests.server import DOMAIN
 from meerkat_tests.waiting import eventually
 
 needs_root = pytest.mark.skipif(os.geteuid() != 0, reason="mounts a file system")
-
-
-def shorten_minutes(monkeypatch):
-    """Applies to the servers that the test starts. Only a debug build can do this."""
-    monkeypatch.setenv("MEERKAT_TESTS_SHORT_MINUTES", "1")
-    monkeypatch.setattr(Server, "program", TEST_BUILD / "meerkat")
 
 
 def with_small_disk(directory, megabytes):

@@ -4,7 +4,7 @@ import subprocess
 from dataclasses import dataclass
 
 import tomli_w
-from ports import free_port, release_ports
+from ports import free_port
 
 from . import http, openapi
 from .certificates import Certificates
@@ -96,10 +96,6 @@ class Server(Daemon):
         super().start()
         self.token = self.token or self.create_token("admin")
         return self
-
-    def release_ports(self):
-        """Lets later servers use the ports. This one must not start again."""
-        release_ports([self.starttls, self.http_port, self.metrics_port, *self.ports.values()])
 
     def assert_no_secrets_in_log(self):
         text = self.log_text()
