@@ -1,6 +1,7 @@
 """Debian's PgBouncer between a server and its database."""
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack, contextmanager
 
 import pytest
 from meerkat_tests import messages
@@ -29,6 +30,19 @@ def query_archives_at_once(node, count=30):
             replies = [client.sees(lambda stanza, id=id: stanza.xml.get("id") == id, "the reply") for client in clients]
             assert [str(reply) for reply in replies if reply.type != "result"] == []
     return accounts[0]
+
+
+@contextmanager
+def occupied(postgres, pooler, count):
+    """Holds that many of the pooler's database connections."""
+    psql = [postgres.programs / "psql", "-XqAt", pooler.url]
+    with ExitStack() as holders:
+        for _ in range(count):
+            holder = subprocess.Popen(psql, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, bufsize=1)
+            holders.enter_context(holder)
+            holder.stdin.write("SELECT 1;\n")
+            assert holder.stdout.readline() == "1\n"
+        yield
 
 
 def test_small_session_pool_fails_no_query_and_has_room_for_the_writer(postgres, new_node):
@@ -87,13 +101,21 @@ def test_idle_connections_are_left_to_another_node(postgres, new_node):
             node.stop()
 
 
+@pytest.mark.parametrize("free", [0, 1, 2])
+def test_start_waits_while_the_pooler_has_too_few_free_connections(postgres, new_node, free):
+    with PgBouncer(postgres.create_owned_database(), default_pool_size=4) as pooler, ThreadPoolExecutor() as threads:
+        node = new_node(pooler.url, connect_seconds=1)
+        with occupied(postgres, pooler, 4 - free):
+            starting = threads.submit(node.start)
+            eventually(lambda: starting.done() or "waiting for the database" in node.log_text(), node.log_text, ignore=OSError)
+        starting.result().account()
+        assert "waiting for the database" in node.log_text()
+        node.stop()
+
+
 def test_doctor_recognises_a_full_pool(postgres, new_node):
-    with PgBouncer(postgres.create_owned_database(), default_pool_size=1) as pooler:
-        psql = [postgres.programs / "psql", "-XqAt", pooler.url]
-        with subprocess.Popen(psql, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, bufsize=1) as holder:
-            holder.stdin.write("SELECT 1;\n")
-            assert holder.stdout.readline() == "1\n"
-            assert "its pool is full: raise the pooler's pool size" in new_node(pooler.url, connect_seconds=2).doctor()
+    with PgBouncer(postgres.create_owned_database(), default_pool_size=1) as pooler, occupied(postgres, pooler, 1):
+        assert "its pool is full: raise the pooler's pool size" in new_node(pooler.url, connect_seconds=2).doctor()
 
 
 @pytest.mark.parametrize("settings", [{"pool_mode": "transaction"}, {"pool_mode": "transaction", "default_pool_size": 1},

@@ -155,6 +155,9 @@ impl Postgres {
         let (primary, monitors) = open_primary(&options, purpose).await?;
         let (mut connection, backend) = primary.connect().await?;
         let pool = Arc::new(Pool::new(primary.clone()));
+        // A pooler may have room only for the connections so far. The node's first read would
+        // then end its start, whereas this error is retried.
+        pool.release(pool.acquire().await.map_err(OpenError::Unavailable)?);
         let write_state = Arc::new(WriteState::default());
         let due = Arc::new(Notify::new());
         let (sender, jobs) = mpsc::channel(options.max_queued_writes.max(1));
