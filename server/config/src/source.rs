@@ -91,13 +91,31 @@ pub(crate) fn parse_toml(text: &str, name: &Path, problems: &mut Vec<ConfigError
             },
             key: String::new(),
             kind: ConfigErrorKind::Syntax {
-                reason: error.message().to_owned(),
+                reason: describe_syntax_error(&error, text),
             },
         });
     }
     Node {
         origin: file.origin(0),
         content: file.table(table.get_ref()),
+    }
+}
+
+/// The parser does not name a duplicate key. A repeated table is the usual result of pasting an
+/// example into an existing file.
+fn describe_syntax_error(error: &toml::de::Error, text: &str) -> String {
+    let message = error.message();
+    let duplicate = error.span().filter(|_| message == "duplicate key");
+    let Some((before, key)) = duplicate.and_then(|span| text.get(..span.start).zip(text.get(span)))
+    else {
+        return message.to_owned();
+    };
+    let line = before.rsplit('\n').next().unwrap_or_default().trim_start();
+    match line.strip_prefix('[') {
+        Some(parents) if !parents.starts_with('[') => format!(
+            "{message}: [{parents}{key}] is already defined above; move these settings there"
+        ),
+        _ => format!("{message}: {key} is already defined above"),
     }
 }
 

@@ -103,6 +103,23 @@ fn syntax_errors_are_reported_with_other_errors() {
 }
 
 #[test]
+fn duplicate_table_or_key_is_named() {
+    let table = "[modules.mam]\nenabled = true\n[general]\n[modules.mam]\nretention_days = 9\n";
+    for text in [table.to_owned(), table.replace('\n', "\r\n")] {
+        assert_eq!(
+            error_lines(&text, &[]),
+            [
+                "m.toml:4: not TOML: duplicate key: [modules.mam] is already defined above; move these settings there"
+            ]
+        );
+    }
+    assert_eq!(
+        error_lines("[general]\ndrain_seconds = 5\ndrain_seconds = 6\n", &[]),
+        ["m.toml:3: not TOML: duplicate key: drain_seconds is already defined above"]
+    );
+}
+
+#[test]
 fn duplicate_port_is_rejected() {
     let toml = "[[listen.c2s]]\nport = 5222\n[[listen.c2s]]\nip = \"127.0.0.1\"\nport = 5222\n\
                 [[listen.metrics]]\nip = \"0.0.0.0\"\nport = 5222\n";
