@@ -168,6 +168,8 @@ fn wrong_guesses_get_the_right_suggestion() {
         ("account --json listusers", "'account listUsers'"),
         ("deleteRoom", "'muc deleteRoom', 'muc_light deleteRoom'"),
         ("migrate", "'import', 'db migrate'"),
+        ("help adduser", "'account registerUser'"),
+        ("help account add", "'account registerUser'"),
         ("docter", "'doctor'"),
     ] {
         let output = tool(&guess.split(' ').collect::<Vec<_>>(), "");

@@ -130,7 +130,7 @@ fn outcome(contents: &BackupContents, with_files: bool, message: String) -> Outc
         lines.push(line(
             "certificates",
             format!(
-                "{} files created by the server; those from ACME are in the database",
+                "{} files created by the server; ACME certificates are in the database",
                 contents.tls.files
             ),
         ));

@@ -101,6 +101,7 @@ pub fn improve(error: &mut clap::Error, program: &Command, arguments: &[OsString
     let category = arguments
         .iter()
         .take_while(|argument| *argument != word.as_str())
+        .filter(|argument| *argument != "help")
         .find_map(|argument| program.find_subcommand(argument));
     let found = suggestions(program, category, word);
     if (1..=MAX_SUGGESTIONS).contains(&found.len()) {
