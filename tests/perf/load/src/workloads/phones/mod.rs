@@ -87,8 +87,8 @@ pub struct Phones {
     #[arg(long, default_value_t = 0.05)]
     typing: f64,
     /// Time between closing a session and the app's next start, in seconds.
-    #[arg(long, default_value_t = 0.0)]
-    away: f64,
+    #[arg(long, default_value_t = 0.2)]
+    offline: f64,
     /// Send each stanza in a write of its own.
     #[arg(long)]
     separate_writes: bool,
@@ -227,8 +227,8 @@ impl Phones {
         let mut settings = BTreeMap::from([
             ("accounts", json!(self.accounts)),
             ("across", json!(self.across)),
-            ("away", json!(self.away)),
             ("cold", json!(self.cold)),
+            ("offline", json!(self.offline)),
             ("users", json!(self.users)),
             ("separate writes", json!(self.separate_writes)),
             ("tls", json!(format!("{:?}", self.target.tls))),

@@ -136,8 +136,8 @@ impl Phone {
         self.settle().await;
         let was_online = self.app.is_some();
         self.close().await;
-        if was_online && !self.shared.away_time.is_zero() {
-            sleep(self.shared.away_time).await;
+        if was_online && !self.shared.offline_time.is_zero() {
+            sleep(self.shared.offline_time).await;
         }
         let begin = Instant::now();
         let mut app = App::log_in(self.shared.clone(), self.number).await?;
