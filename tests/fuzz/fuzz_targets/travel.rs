@@ -7,7 +7,7 @@
 use libfuzzer_sys::fuzz_target;
 use meerkat_fuzz::{oracle, tape};
 use xmpp_core::xml::Fault;
-use xmpp_core::{Frame, Limits, Scanner};
+use xmpp_core::{Frame, Limits, Scanner, ns};
 
 const HEADER: &str =
     "<stream:stream xmlns='jabber:client' xmlns:stream='http://etherx.jabber.org/streams'>";
@@ -51,6 +51,14 @@ fuzz_target!(|data: &[u8]| {
         }
         // A client's stanza is refused if the parsers of its recipients would reject it.
         Ok(Some(Frame::Malformed(refused))) if refused.fault == Fault::Children => {
+            assert_eq!(
+                refused
+                    .stanza
+                    .payload
+                    .text_of("text", ns::STANZAS)
+                    .as_deref(),
+                Some("a namespace name is not a valid URI")
+            );
             assert!(
                 declares_text_as_namespace(&original),
                 "refused {original:?}"
