@@ -90,6 +90,8 @@ class Operator:
                 chat.connect(user, [address])
             chat.assert_delivered(receivers)
             yield
+            # This also waits until each sender can write again.
+            chat.assert_delivered(receivers)
             chat.stop_writing()
             acknowledged = chat.assert_delivered(receivers)
         say(f"users: {sum(user.sent for user in senders)} messages sent, {acknowledged} acknowledged, "

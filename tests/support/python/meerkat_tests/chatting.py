@@ -1,6 +1,7 @@
 """Users who keep writing to each other while nodes stop and fail, and who record what was acknowledged and what arrived.
 
-An acknowledged message must arrive, and none twice or out of order in one session (docs/reference/delivery.md).
+An acknowledged message must arrive, and none twice in one session. Those that are sent during a session must arrive in order
+(docs/reference/delivery.md).
 """
 import asyncio
 import contextlib
@@ -36,7 +37,8 @@ class Session:
 
     def __init__(self, resumption_id):
         self.resumption_id, self.handled, self.seen = resumption_id, 0, set()
-        # The number of the last message from each connection of a sender.
+        self.began = time.monotonic_ns()
+        # For each connection of a sender, the time at which the latest of the received messages was sent.
         self.latest = {}
 
 
@@ -111,7 +113,6 @@ class User:
         stream.send("<presence/>")
 
     async def _write(self, stream):
-        # The server may still have messages that an earlier `User` of this account has sent, so the IDs must differ.
         connection = time.monotonic_ns()
         # The presence was the first stanza.
         counts = itertools.count(2)
@@ -120,7 +121,7 @@ class User:
                 raise TimeoutError(f"no acknowledgement of {self.in_flight[0][1]}")
             if self.is_writing and len(self.in_flight) < WINDOW:
                 self.sent += 1
-                message, recipient = f"{self.username}/{connection}/{self.sent}", next(self._recipients)
+                message, recipient = f"{self.username}/{connection}/{time.monotonic_ns()}", next(self._recipients)
                 self.in_flight.append((next(counts), message, recipient, time.monotonic()))
                 stream.send(f"<message to='{recipient}@{self.service.domain}' type='chat' id='{message}'>"
                             f"<body>{message}</body></message><r xmlns='{SM}'/>")
@@ -147,14 +148,15 @@ class User:
                 self._receive(message)
 
     def _receive(self, message):
-        session, (origin, _, number) = self._session, message.rpartition("/")
+        session, (origin, _, sent_at) = self._session, message.rpartition("/")
         latest = session.latest.get(origin, 0)
         if message in session.seen:
             self.faults.append(f"{self.username} got {message} twice in one session")
-        elif int(number) < latest:
+        # What the previous session left unacknowledged may follow newer messages (delivery: first-willing-session).
+        elif session.began < int(sent_at) < latest:
             self.faults.append(f"{self.username} got {message} after {origin}/{latest} in one session")
         session.seen.add(message)
-        session.latest[origin] = max(int(number), latest)
+        session.latest[origin] = max(int(sent_at), latest)
         self.received.add(message)
 
 
@@ -164,17 +166,22 @@ class Chat:
     def __init__(self, users, timeout):
         self.users, self._timeout = users, timeout
         self._loop = asyncio.new_event_loop()
-        threading.Thread(target=self._loop.run_forever, daemon=True).start()
+        self._thread = threading.Thread(target=self._loop.run_forever, daemon=True)
+        self._thread.start()
 
     def __enter__(self):
         return self
 
     def __exit__(self, *_):
-        try:
+        with contextlib.ExitStack() as cleanup:
+            cleanup.callback(self._close_loop)
             for user in self.users:
-                self._run(user.disconnect())
-        finally:
-            self._loop.call_soon_threadsafe(self._loop.stop)
+                cleanup.callback(lambda user=user: self._run(user.disconnect()))
+
+    def _close_loop(self):
+        self._loop.call_soon_threadsafe(self._loop.stop)
+        self._thread.join(self._timeout)
+        self._loop.close()
 
     def _run(self, coroutine):
         asyncio.run_coroutine_threadsafe(coroutine, self._loop).result(self._timeout)

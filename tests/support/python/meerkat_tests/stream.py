@@ -33,7 +33,11 @@ class Stream:
     @classmethod
     async def open(cls, address, port, domain):
         stream = cls(*await asyncio.wait_for(asyncio.open_connection(address, port), ANSWER_SECONDS), domain)
-        await stream._restart()
+        try:
+            await stream._restart()
+        except BaseException:
+            stream.abort()
+            raise
         return stream
 
     async def start_tls(self, trust, certificate=None):
