@@ -5,7 +5,10 @@ from ports import release_ports, reserved_ports
 
 @pytest.fixture(autouse=True)
 def ports_of_test(request):
-    """Releases the ports that a test has reserved. Fixtures with a wider scope have reserved theirs before."""
+    """Releases the ports that a test has reserved.
+
+    That includes those of a shared server which the test is the first to start. `free_port` skips them while it listens.
+    """
     earlier = reserved_ports()
     yield
     # The shared browser's page keeps polling its port.
