@@ -372,11 +372,12 @@ impl SessionTask {
         } else {
             answers.for_each(|handled| sm::write_a(handled, out));
         }
+        // Also without other output: stanzas may have been written while a request was unanswered.
+        let idle = out.len() < WRITE_BYTES;
+        self.request_acknowledgement(idle, out);
         if out.is_empty() {
             return WriteOutcome::Nothing;
         }
-        let idle = out.len() < WRITE_BYTES;
-        self.request_acknowledgement(idle, out);
         self.router.metrics().bytes_out(out.len());
         if self.router.memory_pressure().is_raised() {
             socket.limit_unsent_bytes(Some(UNSENT_BYTES));
