@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use cluster::NodeId;
 use cluster::links::{Links, ProbeReply};
+use cluster::{NodeId, Role};
 use futures_util::future::join_all;
 use meerkat_base::task::NextStep;
-use meerkat_storage::Store;
+use meerkat_storage::{NodeState, Store};
 
 use crate::cluster_directory::NodeFile;
 use crate::{ClusterNode, JoinProgress, OpenError};
@@ -26,24 +26,40 @@ pub async fn find(
 ) -> Option<String> {
     let rows = store.nodes().await.unwrap_or_default().into_iter();
     addresses.extend(rows.filter(|row| row.id == own.id).map(|row| row.address));
+    probe(links, own, addresses, |other| other != incarnation).await
+}
+
+/// Returns the address of a process with this identity whose incarnation matches.
+async fn probe(
+    links: &Links,
+    own: &NodeFile,
+    addresses: BTreeSet<String>,
+    matches: impl Fn(u64) -> bool,
+) -> Option<String> {
     let probes = addresses
         .iter()
         .map(|address| links.probe(address, PROBE_TIMEOUT));
     let replies = join_all(probes).await;
     let is_duplicate = |peer: &ProbeReply| {
-        peer.id == Some(NodeId(own.id)) && peer.name == own.name && peer.incarnation != incarnation
+        peer.id == Some(NodeId(own.id)) && peer.name == own.name && matches(peer.incarnation)
     };
     let mut probed = addresses.into_iter().zip(replies);
     probed.find_map(|(address, reply)| reply.as_ref().is_ok_and(is_duplicate).then_some(address))
 }
 
 /// Covers a clone that could not reach its original when it started. The members link to only one
-/// of the two, so the other has no quorum.
+/// of the two, so the other has no quorum, unless it is the only voter.
 pub fn spawn(node: &Arc<ClusterNode>) {
     let job = node.job("clone check").every(CHECK_INTERVAL);
     job.spawn(node, |node| async move {
-        if !node.member.status().has_quorum {
+        let status = node.member.status();
+        let mut voters = status.nodes.iter().filter(|it| it.role != Role::Learner);
+        let is_only_voter = voters.all(|it| it.node == node.id);
+        if !status.has_quorum || is_only_voter {
             node.exit_if_duplicate(node.part.address.clone()).await;
+        }
+        if status.has_quorum && is_only_voter {
+            node.exit_if_duplicate_is_older().await;
         }
         Ok(NextStep::Regular)
     });
@@ -55,9 +71,29 @@ impl ClusterNode {
         if let Some(address) =
             find(&self.links, &*self.store, own, self.incarnation, addresses).await
         {
-            let name = self.name.clone();
-            let reason = OpenError::DuplicateName { name, address }.to_string();
-            self.withdraw(JoinProgress::Refused, reason).await;
+            self.exit_as_duplicate(address).await;
         }
+    }
+
+    /// Covers two copies of the only voter that advertise different addresses. Each may find the
+    /// other, so only the one that started later exits, as it would have at its start.
+    async fn exit_if_duplicate_is_older(&self) {
+        let rows = self.store.nodes().await.unwrap_or_default().into_iter();
+        let members = rows
+            .filter(|row| row.state == NodeState::Member)
+            .map(|row| row.address);
+        let seeds = self.part.seeds.iter().map(|seed| seed.address.clone());
+        let others = members.chain(seeds).filter(|it| *it != self.part.address);
+        let is_older = |other| other < self.incarnation;
+        if let Some(address) = probe(&self.links, &self.joined_as, others.collect(), is_older).await
+        {
+            self.exit_as_duplicate(address).await;
+        }
+    }
+
+    async fn exit_as_duplicate(&self, address: String) {
+        let name = self.name.clone();
+        let reason = OpenError::DuplicateName { name, address }.to_string();
+        self.withdraw(JoinProgress::Refused, reason).await;
     }
 }

@@ -110,6 +110,24 @@ impl World {
         );
     }
 
+    /// The clone starts while its original is down, and has a quorum by itself. The copy that
+    /// started later exits.
+    pub fn check_clone_of_the_only_voter(&mut self) {
+        (0..3).for_each(|at| self.kill(at));
+        for at in [3, 0] {
+            // This snapshot is from the time when the first node was alone.
+            self.replace_disk(at, self.machines[0].snapshots[0].snapshot());
+            self.start(at);
+            assert!(self.run_until(HEALING_TIME, &|world| world.is_ready(at)));
+        }
+        let has_exited = |world: &World| world.machines[0].exit_error.is_some();
+        assert!(
+            self.run_until(HEALING_TIME, &has_exited) && self.is_ready(3),
+            "a clone runs beside its original: {}",
+            self.describe()
+        );
+    }
+
     /// Every write succeeds at once, in an idle cluster and in a busy one, and a lost disk is
     /// replaced.
     pub fn check_writes_and_copies(&mut self) {

@@ -30,12 +30,17 @@ const DISTANT: Duration = Duration::from_millis(80);
 /// A fixed case, for a cluster of three nodes: its name, the network's latency, and its check.
 type Case = (&'static str, Duration, fn(&mut World));
 
-const CASES: [Case; 3] = [
+const CASES: [Case; 4] = [
     ("faults", Duration::ZERO, World::check_faults),
     (
         "diverged sponsor",
         Duration::ZERO,
         World::check_joining_through_a_diverged_node,
+    ),
+    (
+        "only voter",
+        Duration::ZERO,
+        World::check_clone_of_the_only_voter,
     ),
     ("regions", DISTANT, World::check_writes_and_copies),
 ];
