@@ -104,6 +104,26 @@ fn retrieval_of_offline_messages_across_a_resumption() {
     );
 }
 
+#[test]
+fn cancellation_by_a_blocked_contact_to_a_session_with_an_active_list() {
+    let block = "<iq type='set' id='step-3'><block xmlns='urn:xmpp:blocking'>\
+                 <item jid='juliet@localhost'/></block></iq>";
+    let activate = "<iq type='set' id='step-4'><query xmlns='jabber:iq:privacy'><list name='l'>\
+                    <item action='allow' order='1'/></list></query></iq>\
+                    <iq type='set' id='step-5'><query xmlns='jabber:iq:privacy'><active name='l'/></query></iq>";
+    let cancel = "<presence type='unsubscribed' to='nurse@localhost'/>";
+    assert_same(
+        CONFIGS[0],
+        vec![
+            ("nurse/desk", log_in(1)),
+            ("juliet/desk", log_in(0)),
+            ("nurse/desk", send(block)),
+            ("nurse/desk", send(activate)),
+            ("juliet/desk", send(cancel)),
+        ],
+    );
+}
+
 fn log_in(node: usize) -> Action {
     let then = LOGIN.to_owned();
     Action::LogIn { node, then }
@@ -127,7 +147,7 @@ fn assert_same(config: &'static str, steps: Vec<(&str, Action)>) {
     let script = Script {
         config,
         steps,
-        allows_late_unavailable: false,
+        allows_exceptions: false,
     };
     if let Some(difference) = compare(&script) {
         panic!("{}", describe(&script, &difference));

@@ -4,6 +4,7 @@
 //! A script with a difference is shrunk before it is printed. `MEERKAT_SEED` repeats it.
 
 mod device;
+mod exceptions;
 mod known;
 mod observation;
 mod script;
@@ -22,13 +23,11 @@ use tokio::time::Instant;
 use super::{bare, paused_runtime};
 use device::Device;
 use observation::Observer;
-use script::{ACCOUNTS, Action, Address, CONTACTS, Script, Step};
+use script::{ACCOUNTS, Address, CONTACTS, Script, Step};
 
 /// The time for each step. None of the server's timers is a multiple of it, so a timer expires in
 /// the same step in both runs.
 const STEP_TIME: Duration = Duration::from_millis(330);
-/// The steps between the end of a resource and its check by the other nodes.
-const CHECK_STEPS: usize = 6;
 /// Shrinking stops after this many attempts.
 const SHRINK_ATTEMPTS: usize = 200;
 
@@ -58,8 +57,8 @@ fn three_nodes_behave_like_one_server() {
 
 fn compare(script: &Script) -> Option<Difference> {
     let [one, mut three] = [1, 3].map(|nodes| paused_runtime().block_on(run(script, nodes)));
-    if script.allows_late_unavailable {
-        remove_late_unavailable(script, &one, &mut three);
+    if script.allows_exceptions {
+        exceptions::remove(script, &one, &mut three);
     }
     let mut steps = one.into_iter().zip(three).enumerate();
     let (step, (on_one, on_three)) = steps.find(|(_, (one, three))| one != three)?;
@@ -68,26 +67,6 @@ fn compare(script: &Script) -> Option<Difference> {
         on_one,
         on_three,
     })
-}
-
-/// Removes the additional unavailable presence that a node may send when it checks a resource, two
-/// seconds after that has left.
-fn remove_late_unavailable(script: &Script, one: &[Observations], three: &mut [Observations]) {
-    for (index, Step { device, action, .. }) in script.steps.iter().enumerate() {
-        let may_leave = match action {
-            Action::LogIn { .. } | Action::LogOut => true,
-            Action::Send(xml) => xml.contains("type='unavailable'"),
-            Action::Resume { .. } | Action::LoseConnection => false,
-        };
-        let Some(observed) = three.get_mut(index + CHECK_STEPS).filter(|_| may_leave) else {
-            continue;
-        };
-        let start = format!("<presence from='{device}' ");
-        let is_late = |it: &String| it.starts_with(&start) && it.ends_with("type='unavailable'/>");
-        for (lines, expected) in observed.iter_mut().zip(&one[index + CHECK_STEPS]) {
-            lines.retain(|line| !is_late(line) || expected.contains(line));
-        }
-    }
 }
 
 async fn run(script: &Script, nodes: usize) -> Vec<Observations> {

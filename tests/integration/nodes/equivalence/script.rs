@@ -24,8 +24,8 @@ pub const CONFIGS: [&str; 3] = [
 pub struct Script {
     pub config: &'static str,
     pub steps: Vec<Step>,
-    /// Whether to accept the rare, needless unavailable presence that the promise permits.
-    pub allows_late_unavailable: bool,
+    /// Whether to accept the rare, needless presence that the promise permits.
+    pub allows_exceptions: bool,
 }
 
 #[derive(Clone)]
@@ -126,7 +126,7 @@ impl Script {
         Script {
             config: CONFIGS[seed as usize % CONFIGS.len()],
             steps,
-            allows_late_unavailable: true,
+            allows_exceptions: true,
         }
     }
 }

@@ -420,6 +420,7 @@ fn deliver_presence(router: &Router, stanza: &Stanza, time: Millis, to: &[Sessio
 fn is_for(session: &Session, stanza: &Stanza, only: Audience) -> bool {
     match only {
         Audience::All => true,
+        _ if is_blocked_subscription(session, stanza) => false,
         Audience::Interested => session.wants(Wants::Roster) && !session.denies(stanza),
         Audience::NotBlocking if needs_availability(stanza) => {
             (session.is_available() || session.changes_presence()) && !session.denies(stanza)
@@ -430,6 +431,22 @@ fn is_for(session: &Session, stanza: &Stanza, only: Audience) -> bool {
             .as_ref()
             .is_some_and(|from| session.has_directed(from)),
     }
+}
+
+/// A subscription concerns the account, so a session's active privacy list cannot lift its block.
+fn is_blocked_subscription(session: &Session, stanza: &Stanza) -> bool {
+    let is_subscription = matches!(
+        stanza.type_,
+        Type::Subscribe | Type::Subscribed | Type::Unsubscribe | Type::Unsubscribed
+    );
+    let is_blocked = |from: &Jid| {
+        session
+            .info
+            .load()
+            .as_deref()
+            .is_some_and(|info| info.blocks(from))
+    };
+    is_subscription && stanza.from.as_ref().is_some_and(is_blocked)
 }
 
 /// Presence to a bare JID is only for available sessions (RFC 6121 section 8.5.2.1.2).
