@@ -38,6 +38,7 @@ use std::time::Duration;
 
 use meerkat_tests::client::Client;
 use meerkat_tests::seeds::seeds;
+use tracing_subscriber::util::SubscriberInitExt;
 use xmpp_core::BareJid;
 
 use servers::Servers;
@@ -116,6 +117,10 @@ fn bare(name: &str) -> BareJid {
 fn for_each_seed<T>(simulation: impl AsyncFn(u64) -> T) -> Vec<T> {
     let run = |seed| {
         println!("seed {seed}");
+        let _installed = std::env::var("SCENARIO_LOG").ok().map(|filter| {
+            let log = tracing_subscriber::fmt().with_env_filter(filter);
+            log.without_time().with_test_writer().set_default()
+        });
         paused_runtime().block_on(simulation(seed))
     };
     seeds(0..3).map(run).collect()

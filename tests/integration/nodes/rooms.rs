@@ -119,7 +119,12 @@ impl Occupant {
         self.unanswered
             .remove(stanza.id.as_deref().unwrap_or_default());
         match (stanza.kind, stanza.type_) {
-            (_, Type::Error) => self.refused += 1,
+            // The account's other sessions inherit the errors of one that has ended
+            // (delivery: never-looks-delivered).
+            (_, Type::Error) => {
+                let addressee = stanza.to.as_ref().and_then(|to| to.resource());
+                self.refused += usize::from(addressee.is_none_or(|it| it == self.nick));
+            }
             (Kind::Presence, Type::Unavailable) => {
                 assert_ne!(nick, self.nick, "the occupant was removed from {from}");
                 screen.present.remove(&nick);

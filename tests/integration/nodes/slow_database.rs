@@ -14,7 +14,7 @@ use meerkat_storage::{MessageId, OfflineQueue, StoredMessage, Users};
 use rand::prelude::*;
 use tokio::time::Instant;
 use xmpp_core::xml::Frame;
-use xmpp_core::{BareJid, Element, Kind, Stanza, Type, ns};
+use xmpp_core::{BareJid, Condition, Element, Kind, Stanza, Type, ns};
 
 use super::{Client, Servers, bare, for_each_seed, pause};
 
@@ -326,6 +326,13 @@ async fn storm(seed: u64) -> usize {
     for app in &mut apps {
         app.read().await;
     }
+    // The error for a stanza that `h` has not counted is dropped with its session.
+    let errors = servers.nodes.iter().map(|node| {
+        let errors = &node.metrics.stanza_errors;
+        errors.of(Condition::ResourceConstraint).value() as usize
+    });
+    let seen = apps.iter().map(|app| app.refused.len()).sum();
+    let mut unseen_rejections = errors.sum::<usize>().saturating_sub(seen);
     for app in &apps {
         let own = stored(&servers, &bare(&name(app.number))).await;
         let recipient = stored(&servers, &bare(&name(app.number + 1))).await;
@@ -333,9 +340,19 @@ async fn storm(seed: u64) -> usize {
         // Only a message whose first attempt was rejected may follow a later one
         // (delivery: sender-order).
         for Stored { order, .. } in [&recipient, &room] {
-            let accepted = app.sent.iter().filter(|it| !app.refused.contains(&it.id));
-            let positions = accepted.filter_map(|it| order.iter().position(|id| *id == it.id));
-            assert!(positions.is_sorted(), "app {}: {order:?}", app.number);
+            let accepted = order.iter().filter(|id| !app.refused.contains(*id));
+            let mut latest = 0;
+            for number in accepted.filter_map(|id| app.sent.iter().position(|it| it.id == *id)) {
+                if number < latest {
+                    let id = &app.sent[number].id;
+                    assert!(
+                        app.retried.contains(id) && unseen_rejections > 0,
+                        "{id} in {order:?}"
+                    );
+                    unseen_rejections -= 1;
+                }
+                latest = latest.max(number);
+            }
         }
         for Message { id, to } in &app.sent {
             // A stored error may concern only the first attempt.

@@ -329,6 +329,8 @@ impl Model {
                 if self.accounts.contains_key(&Name::Tybalt) {
                     self.delete(Name::Tybalt);
                 }
+                // The next tenant must not inherit the rights of a name that had no account.
+                self.end_rights_in_rooms(Name::Tybalt, Either);
                 self.rooms.remove(&Room::Crypt);
                 self.destroyed.remove(&Room::Crypt);
             }

@@ -11,7 +11,6 @@ mod world;
 use std::time::Duration;
 
 use cluster::Cluster;
-use tracing_subscriber::util::SubscriberInitExt;
 
 use super::for_each_seed;
 use faults::Fault;
@@ -27,10 +26,6 @@ const fn seconds(count: u64) -> Duration {
 #[test]
 fn users_are_served_under_random_faults() {
     for_each_seed(async |seed| {
-        let _installed = std::env::var("SCENARIO_LOG").ok().map(|filter| {
-            let log = tracing_subscriber::fmt().with_env_filter(filter);
-            log.without_time().with_test_writer().set_default()
-        });
         let database = [Database::Shared, Database::Replicated][seed as usize % 2];
         let nodes = if seed % 5 == 4 { 5 } else { 3 };
         let mut world = World::new(nodes, database, seed).await;
