@@ -54,12 +54,12 @@ pub fn spawn(node: &Arc<ClusterNode>) {
     job.spawn(node, |node| async move {
         let status = node.member.status();
         let mut voters = status.nodes.iter().filter(|it| it.role != Role::Learner);
-        let is_only_voter = voters.all(|it| it.node == node.id);
-        if !status.has_quorum || is_only_voter {
+        if !status.has_quorum {
             node.exit_if_duplicate(node.part.address.clone()).await;
-        }
-        if status.has_quorum && is_only_voter {
-            node.exit_if_duplicate_is_older().await;
+        } else if voters.all(|it| it.node == node.id)
+            && let Some(address) = node.find_preferred_copy().await
+        {
+            node.exit_as_duplicate(address).await;
         }
         Ok(NextStep::Regular)
     });
@@ -75,20 +75,22 @@ impl ClusterNode {
         }
     }
 
-    /// Covers two copies of the only voter that advertise different addresses. Each may find the
-    /// other, so only the one that started later exits, as it would have at its start.
-    async fn exit_if_duplicate_is_older(&self) {
+    /// Returns the address of a copy of the only voter to which this one must yield: one that has
+    /// its advertised address, or that started earlier. Each copy may find the other, and on
+    /// PostgreSQL they also overwrite each other's recorded address, so only one may yield.
+    async fn find_preferred_copy(&self) -> Option<String> {
+        let (links, own) = (&self.links, &self.joined_as);
+        let advertised = BTreeSet::from([self.part.address.clone()]);
+        if let Some(address) = probe(links, own, advertised, |it| it != self.incarnation).await {
+            return Some(address);
+        }
         let rows = self.store.nodes().await.unwrap_or_default().into_iter();
         let members = rows
             .filter(|row| row.state == NodeState::Member)
             .map(|row| row.address);
         let seeds = self.part.seeds.iter().map(|seed| seed.address.clone());
         let others = members.chain(seeds).filter(|it| *it != self.part.address);
-        let is_older = |other| other < self.incarnation;
-        if let Some(address) = probe(&self.links, &self.joined_as, others.collect(), is_older).await
-        {
-            self.exit_as_duplicate(address).await;
-        }
+        probe(links, own, others.collect(), |it| it < self.incarnation).await
     }
 
     async fn exit_as_duplicate(&self, address: String) {
