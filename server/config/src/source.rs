@@ -3,6 +3,7 @@
 //! Each node records its origin, so that later errors can report their location.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 use std::path::Path;
 use std::sync::Arc;
 
@@ -10,6 +11,9 @@ use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
 use crate::error::{ConfigError, ConfigErrorKind, Origin};
+
+/// The parser's message for a key or table that is defined twice.
+const DUPLICATE_KEY: &str = "duplicate key";
 
 #[derive(Debug, Clone)]
 pub(crate) struct Node {
@@ -82,7 +86,11 @@ pub(crate) fn parse_toml(text: &str, name: &Path, problems: &mut Vec<ConfigError
         text,
     };
     let (table, errors) = DeTable::parse_recoverable(text);
+    // After another error, the parser may take a secret value for a key.
+    let are_keys_reliable = errors.iter().all(|error| error.message() == DUPLICATE_KEY);
     for error in errors {
+        let span = error.span().filter(|_| are_keys_reliable);
+        let duplicate = span.and_then(|span| describe_duplicate(text, span));
         let line = error.span().map_or(0, |span| file.line(span.start));
         problems.push(ConfigError {
             origin: Origin::File {
@@ -91,7 +99,7 @@ pub(crate) fn parse_toml(text: &str, name: &Path, problems: &mut Vec<ConfigError
             },
             key: String::new(),
             kind: ConfigErrorKind::Syntax {
-                reason: describe_syntax_error(&error, text),
+                reason: duplicate.unwrap_or_else(|| error.message().to_owned()),
             },
         });
     }
@@ -103,20 +111,19 @@ pub(crate) fn parse_toml(text: &str, name: &Path, problems: &mut Vec<ConfigError
 
 /// The parser does not name a duplicate key. A repeated table is the usual result of pasting an
 /// example into an existing file.
-fn describe_syntax_error(error: &toml::de::Error, text: &str) -> String {
-    let message = error.message();
-    let duplicate = error.span().filter(|_| message == "duplicate key");
-    let Some((before, key)) = duplicate.and_then(|span| text.get(..span.start).zip(text.get(span)))
-    else {
-        return message.to_owned();
-    };
-    let line = before.rsplit('\n').next().unwrap_or_default().trim_start();
-    match line.strip_prefix('[') {
-        Some(parents) if !parents.starts_with('[') => format!(
-            "{message}: [{parents}{key}] is already defined above; move these settings there"
-        ),
-        _ => format!("{message}: {key} is already defined above"),
-    }
+fn describe_duplicate(text: &str, span: Range<usize>) -> Option<String> {
+    let (before, key) = (text.get(..span.start)?, text.get(span)?);
+    let (earlier, line) = before.rsplit_once('\n').unwrap_or(("", before));
+    let header = format!("{}{key}]", line.trim_start());
+    let has_header =
+        |header: &str| header.starts_with('[') && earlier.lines().any(|it| it.trim() == header);
+    Some(if has_header(&header) {
+        format!("{DUPLICATE_KEY}: {header} is already defined above; move these settings there")
+    } else if has_header(&format!("[{header}]")) {
+        format!("{DUPLICATE_KEY}: {header} is a list; write [{header}] to add an entry")
+    } else {
+        format!("{DUPLICATE_KEY}: {key} is already defined above")
+    })
 }
 
 /// Reads one TOML value from an environment variable.

@@ -120,6 +120,34 @@ fn duplicate_table_or_key_is_named() {
 }
 
 #[test]
+fn duplicate_list_gets_its_own_advice() {
+    let found = error_lines("[[listen.c2s]]\nport = 5222\n[listen.c2s]\n", &[]);
+    assert!(
+        found[0].ends_with("write [[listen.c2s]] to add an entry"),
+        "{found:?}"
+    );
+}
+
+#[test]
+fn duplicate_key_reveals_no_value() {
+    for text in [
+        "list = [\n[{password = 'hunter2', password = 'other'}],\n]\n",
+        "key = \"first\nhunter2==\nhunter2==\n",
+    ] {
+        let found = error_lines(text, &[]);
+        let mut duplicates = found
+            .iter()
+            .filter(|line| line.contains("duplicate key"))
+            .peekable();
+        assert!(duplicates.peek().is_some(), "{found:?}");
+        assert!(
+            duplicates.all(|line| !line.contains("hunter2")),
+            "{found:?}"
+        );
+    }
+}
+
+#[test]
 fn duplicate_port_is_rejected() {
     let toml = "[[listen.c2s]]\nport = 5222\n[[listen.c2s]]\nip = \"127.0.0.1\"\nport = 5222\n\
                 [[listen.metrics]]\nip = \"0.0.0.0\"\nport = 5222\n";
