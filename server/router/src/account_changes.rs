@@ -421,13 +421,7 @@ impl Router {
             return Box::pin(self.federation().send_subscription(stanza, to.jid())).await;
         }
         let delivery = Arc::new(Delivery::new(stanza, self.now()));
-        let is_blocked = |session: &Session| {
-            session
-                .info
-                .load()
-                .as_deref()
-                .is_none_or(|info| info.blocks(&from.jid()))
-        };
+        let is_blocked = |session: &Session| session.blocks_subscription(&from.jid());
         let _fence = self.peers().hold_fence();
         let entries = self.cluster.find(to);
         match verb {

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
-use xmpp_core::{Kind, Stanza, ns};
+use xmpp_core::{Jid, Kind, Stanza, ns};
 
 use super::{HAS_PRIVACY_LISTS, Session, State};
 use crate::account_cache::AccountInfo;
@@ -22,6 +22,13 @@ pub(super) fn is_self_presence(stanza: &Stanza) -> bool {
 }
 
 impl Session {
+    /// Returns whether the account blocks the sender of a subscription stanza, or is not loaded. A
+    /// subscription concerns the account, so the session's active list cannot lift the block.
+    pub(crate) fn blocks_subscription(&self, from: &Jid) -> bool {
+        let info = self.info.load();
+        info.as_deref().is_none_or(|info| info.blocks(from))
+    }
+
     /// Whether the block list, or the privacy list of this session, denies an incoming stanza.
     pub fn denies(&self, stanza: &Stanza) -> bool {
         let info = self.info.load();

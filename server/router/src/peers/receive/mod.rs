@@ -433,19 +433,12 @@ fn is_for(session: &Session, stanza: &Stanza, only: Audience) -> bool {
     }
 }
 
-/// A subscription concerns the account, so a session's active privacy list cannot lift its block.
 fn is_blocked_subscription(session: &Session, stanza: &Stanza) -> bool {
     let is_subscription = matches!(
         stanza.type_,
         Type::Subscribe | Type::Subscribed | Type::Unsubscribe | Type::Unsubscribed
     );
-    let is_blocked = |from: &Jid| {
-        session
-            .info
-            .load()
-            .as_deref()
-            .is_some_and(|info| info.blocks(from))
-    };
+    let is_blocked = |from| session.blocks_subscription(from);
     is_subscription && stanza.from.as_ref().is_some_and(is_blocked)
 }
 
