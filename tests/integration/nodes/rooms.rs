@@ -123,7 +123,9 @@ impl Occupant {
             // (delivery: never-looks-delivered).
             (_, Type::Error) => {
                 let addressee = stanza.to.as_ref().and_then(|to| to.resource());
-                self.refused += usize::from(addressee.is_none_or(|it| it == self.nick));
+                let is_inherited = addressee.is_some_and(|it| it != self.nick)
+                    && stanza.payload.has("delay", ns::DELAY);
+                self.refused += usize::from(!is_inherited);
             }
             (Kind::Presence, Type::Unavailable) => {
                 assert_ne!(nick, self.nick, "the occupant was removed from {from}");

@@ -47,6 +47,8 @@ struct App<'a> {
     progress: Instant,
     sent: Vec<Message>,
     refused: BTreeSet<String>,
+    /// The number of errors received, for stanzas of any kind.
+    errors: usize,
     /// The chat messages received, by id, with the number of deliveries to the current session.
     received: BTreeMap<String, usize>,
     /// The IDs of the messages that were sent again.
@@ -83,6 +85,7 @@ impl<'a> App<'a> {
             progress: Instant::now(),
             sent: Vec::new(),
             refused: BTreeSet::new(),
+            errors: 0,
             received: BTreeMap::new(),
             retried: BTreeSet::new(),
         };
@@ -162,6 +165,7 @@ impl<'a> App<'a> {
 
     fn receive(&mut self, stanza: &Stanza) {
         self.client.h += 1;
+        self.errors += usize::from(stanza.type_ == Type::Error);
         let id = stanza.id.as_deref().unwrap_or_default().to_owned();
         match (stanza.kind, stanza.type_) {
             (Kind::Message, Type::Error) => _ = self.refused.insert(id),
@@ -331,7 +335,7 @@ async fn storm(seed: u64) -> usize {
         let errors = &node.metrics.stanza_errors;
         errors.of(Condition::ResourceConstraint).value() as usize
     });
-    let seen = apps.iter().map(|app| app.refused.len()).sum();
+    let seen = apps.iter().map(|app| app.errors).sum();
     let mut unseen_rejections = errors.sum::<usize>().saturating_sub(seen);
     for app in &apps {
         let own = stored(&servers, &bare(&name(app.number))).await;

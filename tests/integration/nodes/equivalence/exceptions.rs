@@ -1,7 +1,7 @@
 //! The additional presence that a cluster may send (delivery: one-server).
 
 use super::Observations;
-use super::script::{Action, Script, Step};
+use super::script::{Action, Address, Script, Step};
 
 /// The steps between the end of a resource, or a viewer's resumption, and the check of that resource.
 const CHECK_STEPS: usize = 6;
@@ -20,12 +20,15 @@ pub fn remove(script: &Script, one: &[Observations], three: &mut [Observations])
         let (check, own) = (index + CHECK_STEPS, device.index());
         if let Some(observed) = three.get_mut(check) {
             if may_leave {
-                let start = format!("<presence from='{device}' ");
                 for (lines, expected) in observed.iter_mut().zip(&one[check]) {
-                    remove_unavailable(&start, lines, expected);
+                    remove_unavailable(*device, lines, expected);
                 }
             } else if is_resumption {
-                remove_unavailable("<presence ", &mut observed[own], &one[check][own]);
+                for sender in
+                    Address::all().filter(|it| has_logged_out(*it, &script.steps[..=check]))
+                {
+                    remove_unavailable(sender, &mut observed[own], &one[check][own]);
+                }
             }
         }
         if is_resumption {
@@ -37,8 +40,15 @@ pub fn remove(script: &Script, one: &[Observations], three: &mut [Observations])
     }
 }
 
-fn remove_unavailable(start: &str, lines: &mut Vec<String>, expected: &[String]) {
-    let is_late = |it: &String| it.starts_with(start) && it.ends_with("type='unavailable'/>");
+fn has_logged_out(device: Address, steps: &[Step]) -> bool {
+    let mut own = steps.iter().rev().filter(|step| step.device == device);
+    let last = own.find(|step| matches!(step.action, Action::LogIn { .. } | Action::LogOut));
+    last.is_some_and(|step| matches!(step.action, Action::LogOut))
+}
+
+fn remove_unavailable(sender: Address, lines: &mut Vec<String>, expected: &[String]) {
+    let start = format!("<presence from='{sender}' ");
+    let is_late = |it: &String| it.starts_with(&start) && it.ends_with("type='unavailable'/>");
     lines.retain(|line| !is_late(line) || expected.contains(line));
 }
 
