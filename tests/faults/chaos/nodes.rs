@@ -9,6 +9,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use meerkat_tests::services::postgres::PostgresServer;
+use meerkat_tests::speed;
 use serde_json::Value;
 use tokio::io::copy_bidirectional;
 use tokio::net::{TcpListener, TcpStream};
@@ -153,7 +154,14 @@ impl Nodes {
                     &format!("127.0.0.1:{}", postgres.port()),
                     &format!("{OUTSIDE}:{DATABASE_PORT}"),
                 );
-                format!("main = \"postgres\"\n[storage.postgres]\nurl = {database:?}")
+                // Beside other tests, an unoptimized release can take longer than its default of
+                // five seconds to connect, and then rejects messages. `speed` keeps the default.
+                let timeouts = if self.released.is_some() && !speed::is_checked() {
+                    "\nconnect_seconds = 30\nacquire_seconds = 30"
+                } else {
+                    ""
+                };
+                format!("main = \"postgres\"\n[storage.postgres]\nurl = {database:?}{timeouts}")
             }
             None => "main = \"sqlite\"".to_owned(),
         };
