@@ -158,6 +158,8 @@ def two_clusters(guide, machines):
     machines[0].register("tybalt")
     each(Machine.start, machines[1:])
     machines[0].until_symptom("belongs to another cluster")
+    # One node causes the symptom, but the command needs the other, and their quorum.
+    each(Machine.shell, machines[1:], "meerkatctl started")
     machines[0].follow(*guide.take("Two clusters"))
     expect(machines, *before)
 
