@@ -119,3 +119,27 @@ async fn large_mailbox_is_transferred_in_parts_and_in_order() {
     assert_eq!(numbers, expected);
     assert!(got.iter().skip(3).all(|body| body.ends_with(&filling)));
 }
+
+/// A notice for each returned message would flood the link to the account's remaining session.
+#[tokio::test(start_paused = true)]
+async fn returned_messages_of_one_account_cause_one_read_of_its_backlog() {
+    const MESSAGES: usize = 200;
+    let (servers, romeo, ..) = scene().await;
+    let (mut juliet, _) = servers.log_in(2, "juliet", "garden").await;
+    servers.kill(1).await;
+    send(&romeo, 3..MESSAGES).await;
+    pause(500).await;
+    let mut received = bodies(juliet.all().await);
+    assert!(!servers.is_down(1), "the messages have returned too early");
+    servers.cluster.take_peer_messages();
+
+    pause(SETTLED).await;
+    assert!(servers.is_down(1));
+    let counts = servers.cluster.take_peer_messages();
+    assert!(
+        counts.iter().all(|(_, count)| *count < MESSAGES / 2),
+        "{counts:?}"
+    );
+    received.extend(bodies(juliet.all().await));
+    assert_eq!(received.len(), MESSAGES);
+}

@@ -238,9 +238,11 @@ impl Peers<'_> {
             let Some(node_queue) = node_queue else {
                 return true;
             };
+            let mut notified = Default::default();
             for peer_message in node_queue.messages {
                 if let Ok((_, peer_message)) = PeerMessage::decode(peer_message) {
-                    self.recover_message(node, peer_message).await;
+                    self.recover_message(node, peer_message, &mut notified)
+                        .await;
                 }
             }
             node_queue

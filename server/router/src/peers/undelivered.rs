@@ -1,7 +1,8 @@
 //! Recovery of stanzas that could not be delivered to another node's sessions.
 
+use ahash::HashSet;
 use cluster::NodeId;
-use xmpp_core::{Jid, Kind, StanzaError, Type};
+use xmpp_core::{BareJid, Jid, Kind, StanzaError, Type};
 
 use super::{PeerMessage, Peers, RemoteDelivery};
 use crate::federation::Signal;
@@ -10,8 +11,21 @@ use crate::session::Delivery;
 
 impl Peers<'_> {
     /// Reroutes or bounces the content of a peer message that may not have reached a node before it
-    /// failed.
-    pub(super) async fn recover_message(self, node: NodeId, peer_message: PeerMessage) {
+    /// failed. `notified` has the accounts whose backlog the same batch has already had sent: a
+    /// full link returns tens of thousands of messages, which one read of the backlog covers.
+    pub(super) async fn recover_message(
+        self,
+        node: NodeId,
+        peer_message: PeerMessage,
+        notified: &mut HashSet<BareJid>,
+    ) {
+        // Most messages need no wait, so a batch would otherwise starve the links' tasks.
+        tokio::task::coop::consume_budget().await;
+        let mut send_backlog_of = |account: BareJid| {
+            if notified.insert(account.clone()) {
+                self.router.send_backlog_of(&account);
+            }
+        };
         match peer_message {
             // A `TransferPart` needs no recovery, because the original session still has its
             // stanzas.
@@ -22,7 +36,7 @@ impl Peers<'_> {
                     return;
                 };
                 match delivery.saved {
-                    Some(_) => _ = self.router.send_backlog_of(&account),
+                    Some(_) => send_backlog_of(account),
                     None => self.router.save_or_bounce(&account, &delivery).await,
                 }
             }
@@ -60,7 +74,7 @@ impl Peers<'_> {
                     return;
                 };
                 match saved {
-                    Some(_) => _ = self.router.send_backlog_of(&recipient),
+                    Some(_) => send_backlog_of(recipient),
                     // A session on another node has received it.
                     None if given.iter().any(|id| id.node != node) => {}
                     None => {

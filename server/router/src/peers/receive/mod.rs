@@ -200,6 +200,7 @@ impl MessageReceiver for PeerReceiver {
         );
         let work = async move {
             let (mut changes, mut senders) = (Vec::new(), Vec::new());
+            let mut notified = Default::default();
             for peer_message in peer_messages {
                 match PeerMessage::decode(peer_message.0) {
                     Ok((_, peer_message)) => {
@@ -207,7 +208,10 @@ impl MessageReceiver for PeerReceiver {
                         if let PeerMessage::Presence { stanza, .. } = &peer_message {
                             senders.extend(stanza.from.clone().filter(Jid::is_full));
                         }
-                        router.peers().recover_message(to, peer_message).await;
+                        router
+                            .peers()
+                            .recover_message(to, peer_message, &mut notified)
+                            .await;
                     }
                     Err(malformed) => {
                         tracing::error!(%malformed, "failed to decode an undelivered peer message")
