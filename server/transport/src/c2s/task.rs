@@ -254,6 +254,19 @@ impl SessionTask {
             attach.iter().for_each(|attach| refuse(&attach.socket));
             return;
         }
+        // With Bind 2, the client has its resumption ID before this task first runs, and may
+        // already have lost its connection.
+        if let Some(enable) = enable {
+            self.due.extend_from_slice(&enable.answer);
+            let bounds = (
+                self.settings.unacknowledged_stanzas,
+                self.settings.unacknowledged_bytes,
+            );
+            self.unacknowledged = Some(Box::new(Unacknowledged {
+                queue: Outgoing::new(bounds.0, bounds.1),
+                resume: enable.resume_seconds.map(|s| Duration::from_secs(s.into())),
+            }));
+        }
         if let Some(generation) = lost
             && self
                 .connection
@@ -270,17 +283,6 @@ impl SessionTask {
         }
         if let Some(h) = acknowledged {
             self.acknowledged(h);
-        }
-        if let Some(enable) = enable {
-            self.due.extend_from_slice(&enable.answer);
-            let bounds = (
-                self.settings.unacknowledged_stanzas,
-                self.settings.unacknowledged_bytes,
-            );
-            self.unacknowledged = Some(Box::new(Unacknowledged {
-                queue: Outgoing::new(bounds.0, bounds.1),
-                resume: enable.resume_seconds.map(|s| Duration::from_secs(s.into())),
-            }));
         }
         self.answers_due = self.answers_due.saturating_add(answers_due);
         if let Some(active) = active {

@@ -6,6 +6,7 @@ import itertools
 import os
 import re
 import signal
+import socket
 import ssl
 import statistics
 import time
@@ -205,6 +206,20 @@ async def every_session_of_a_device_is_revoked():
         await wire.expect("revoked")
     [listed] = await server.data(f"device list --user {phone.jid}")
     assert not listed["connected"] and not listed.get("push"), listed
+
+
+@short
+async def a_session_that_is_cut_at_its_login_is_resumed():
+    server = await Meerkat().start()
+    phone = await device(server)
+    # The end of the connection races with the start of the session's task.
+    for _ in range(25):
+        await phone.connect()
+        phone.wire.send(phone.request("PLAIN", f"\0{phone.user}\0secret"))
+        phone.wire.writer.get_extra_info("socket").shutdown(socket.SHUT_WR)
+        await phone.wire.expect("<enabled")
+        previd = attribute("id", await phone.wire.expect(">"))
+        has(await phone.by_password(inline=f"<resume {SM} previd='{previd}' h='0'/>"), "<resumed")
 
 
 @short
