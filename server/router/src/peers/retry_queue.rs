@@ -13,6 +13,7 @@ use parking_lot::Mutex;
 use tokio::sync::Notify;
 use xmpp_core::{BareJid, Jid, Kind, Type};
 
+use super::undelivered::decode_undelivered;
 use super::{PeerMessage, PeerRequest, Peers};
 use crate::Router;
 use crate::presence_broadcast::unavailable_from;
@@ -238,17 +239,10 @@ impl Peers<'_> {
             let Some(node_queue) = node_queue else {
                 return true;
             };
-            let mut notified = Default::default();
-            for peer_message in node_queue.messages {
-                if let Ok((_, peer_message)) = PeerMessage::decode(peer_message) {
-                    self.recover_message(node, peer_message, &mut notified)
-                        .await;
-                }
-            }
-            node_queue
-                .backlogs
-                .iter()
-                .for_each(|account| _ = self.router.send_backlog_of(account));
+            let peer_messages = node_queue.messages.into_iter();
+            let peer_messages = peer_messages.filter_map(decode_undelivered);
+            self.recover_batch(node, peer_messages, node_queue.backlogs)
+                .await;
             return true;
         }
         loop {

@@ -1,7 +1,9 @@
 //! Recovery of stanzas that could not be delivered to another node's sessions.
 
 use ahash::HashSet;
+use bytes::Bytes;
 use cluster::NodeId;
+use tokio::task::coop::consume_budget;
 use xmpp_core::{BareJid, Jid, Kind, StanzaError, Type};
 
 use super::{PeerMessage, Peers, RemoteDelivery};
@@ -9,23 +11,52 @@ use crate::federation::Signal;
 use crate::message::unavailable;
 use crate::session::Delivery;
 
+/// Decodes a peer message that this node encoded. A failure is a bug, and is logged.
+pub(super) fn decode_undelivered(bytes: Bytes) -> Option<PeerMessage> {
+    match PeerMessage::decode(bytes) {
+        Ok((_, peer_message)) => Some(peer_message),
+        Err(malformed) => {
+            tracing::error!(%malformed, "failed to decode an undelivered peer message");
+            None
+        }
+    }
+}
+
 impl Peers<'_> {
-    /// Reroutes or bounces the content of a peer message that may not have reached a node before it
-    /// failed. `notified` has the accounts whose backlog the same batch has already had sent: a
-    /// full link returns tens of thousands of messages, which one read of the backlog covers.
-    pub(super) async fn recover_message(
+    /// Recovers the peer messages and backlog notices that may not have reached `node` before it
+    /// failed.
+    pub(super) async fn recover_batch(
         self,
         node: NodeId,
-        peer_message: PeerMessage,
-        notified: &mut HashSet<BareJid>,
+        peer_messages: impl Iterator<Item = PeerMessage>,
+        backlogs: impl IntoIterator<Item = BareJid>,
     ) {
-        // Most messages need no wait, so a batch would otherwise starve the links' tasks.
-        tokio::task::coop::consume_budget().await;
+        // A full link returns tens of thousands of messages, which one read of the backlog covers.
+        let mut notified = HashSet::default();
         let mut send_backlog_of = |account: BareJid| {
             if notified.insert(account.clone()) {
                 self.router.send_backlog_of(&account);
             }
         };
+        // Most items need no wait, so without yielding a batch would starve the links' tasks.
+        for peer_message in peer_messages {
+            consume_budget().await;
+            self.recover_message(node, peer_message, &mut send_backlog_of)
+                .await;
+        }
+        for account in backlogs {
+            consume_budget().await;
+            send_backlog_of(account);
+        }
+    }
+
+    /// Reroutes or bounces the content of a peer message.
+    async fn recover_message(
+        self,
+        node: NodeId,
+        peer_message: PeerMessage,
+        mut send_backlog_of: impl FnMut(BareJid),
+    ) {
         match peer_message {
             // A `TransferPart` needs no recovery, because the original session still has its
             // stanzas.

@@ -13,6 +13,7 @@ use tokio::sync::Semaphore;
 use xmpp_core::{Jid, Kind, Stanza, Type};
 
 use super::codec::Origin;
+use super::undelivered::decode_undelivered;
 use super::{Audience, PeerMessage, PeerReply, PeerRequest, SessionNumber};
 use crate::message::unavailable;
 use crate::session::{Delivery, PutResult, Session, Wants};
@@ -200,24 +201,16 @@ impl MessageReceiver for PeerReceiver {
         );
         let work = async move {
             let (mut changes, mut senders) = (Vec::new(), Vec::new());
-            let mut notified = Default::default();
-            for peer_message in peer_messages {
-                match PeerMessage::decode(peer_message.0) {
-                    Ok((_, peer_message)) => {
-                        changes.extend(peer_message.change());
-                        if let PeerMessage::Presence { stanza, .. } = &peer_message {
-                            senders.extend(stanza.from.clone().filter(Jid::is_full));
-                        }
-                        router
-                            .peers()
-                            .recover_message(to, peer_message, &mut notified)
-                            .await;
+            let peer_messages = peer_messages
+                .into_iter()
+                .filter_map(|encoded| decode_undelivered(encoded.0))
+                .inspect(|peer_message| {
+                    changes.extend(peer_message.change());
+                    if let PeerMessage::Presence { stanza, .. } = peer_message {
+                        senders.extend(stanza.from.clone().filter(Jid::is_full));
                     }
-                    Err(malformed) => {
-                        tracing::error!(%malformed, "failed to decode an undelivered peer message")
-                    }
-                }
-            }
+                });
+            router.peers().recover_batch(to, peer_messages, []).await;
             // A returning node resyncs by itself. But it may have returned before these changes
             // were made, if this node was partitioned and is only now applying its failure from the
             // log.
