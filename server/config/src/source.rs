@@ -115,8 +115,10 @@ fn describe_duplicate(text: &str, span: Range<usize>) -> Option<String> {
     let (before, key) = (text.get(..span.start)?, text.get(span)?);
     let (earlier, line) = before.rsplit_once('\n').unwrap_or(("", before));
     let header = format!("{}{key}]", line.trim_start());
-    let has_header =
-        |header: &str| header.starts_with('[') && earlier.lines().any(|it| it.trim() == header);
+    // A comment may follow the earlier header.
+    let has_header = |header: &str| {
+        header.starts_with('[') && earlier.lines().any(|it| it.trim().starts_with(header))
+    };
     Some(if has_header(&header) {
         format!("{DUPLICATE_KEY}: {header} is already defined above; move these settings there")
     } else if has_header(&format!("[{header}]")) {

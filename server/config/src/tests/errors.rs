@@ -105,7 +105,8 @@ fn syntax_errors_are_reported_with_other_errors() {
 #[test]
 fn duplicate_table_or_key_is_named() {
     let table = "[modules.mam]\nenabled = true\n[general]\n[modules.mam]\nretention_days = 9\n";
-    for text in [table.to_owned(), table.replace('\n', "\r\n")] {
+    let commented = table.replacen("]\n", "] # The archive\n", 1);
+    for text in [table.to_owned(), table.replace('\n', "\r\n"), commented] {
         assert_eq!(
             error_lines(&text, &[]),
             [

@@ -31,7 +31,7 @@ impl Peers<'_> {
         peer_messages: impl Iterator<Item = PeerMessage>,
         backlogs: impl IntoIterator<Item = BareJid>,
     ) {
-        // A full link returns tens of thousands of messages, which one read of the backlog covers.
+        // A full link returns tens of thousands of messages; one read per account covers them.
         let mut notified = HashSet::default();
         let mut send_backlog_of = |account: BareJid| {
             if notified.insert(account.clone()) {

@@ -254,8 +254,8 @@ impl SessionTask {
             attach.iter().for_each(|attach| refuse(&attach.socket));
             return;
         }
-        // With Bind 2, the client has its resumption ID before this task first runs, and may
-        // already have lost its connection.
+        // This must precede `lost` and `attach`: with Bind 2, the client has its resumption ID
+        // before this task first runs, and may already have lost its connection.
         if let Some(enable) = enable {
             self.due.extend_from_slice(&enable.answer);
             let bounds = (
