@@ -20,8 +20,12 @@ const TIMEOUT: Duration = Duration::from_secs(60);
 /// The number of messages that a stopped replica misses if speed thresholds are checked.
 const MISSED_MESSAGES: u32 = 20_000;
 const OUT_OF_SERVICE: &str = "this node is out of service";
-const LOG_FAILURE: &str = "failed to write the Raft log";
-const APPLY_FAILURE: &str = "failed to apply the cluster's writes";
+/// What a node logs when a write fails. The last one also covers Raft's snapshot.
+const WRITE_FAILURES: [&str; 3] = [
+    "failed to write the Raft log",
+    "failed to apply the cluster's writes",
+    "has stopped taking part in the cluster: its Raft log",
+];
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Fault {
@@ -389,10 +393,10 @@ async fn full_disks(
 ) {
     let count_failures = |nodes: &Nodes, node: usize| {
         let log = nodes.log(node);
-        log.matches(LOG_FAILURE).count() + log.matches(APPLY_FAILURE).count()
+        WRITE_FAILURES.map(|text| log.matches(text).count())
     };
     let before = Vec::from_iter((0..nodes.count).map(|node| count_failures(nodes, node)));
-    let has_failed = |nodes: &Nodes, node: usize| count_failures(nodes, node) > before[node];
+    let has_failed = |nodes: &Nodes, node: usize| count_failures(nodes, node) != before[node];
     let ballast = Vec::from_iter(full.iter().map(|node| nodes.data(*node).join("ballast")));
     for file in &ballast {
         let filled = std::process::Command::new("dd")
