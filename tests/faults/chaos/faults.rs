@@ -20,7 +20,7 @@ const TIMEOUT: Duration = Duration::from_secs(60);
 /// The number of messages that a stopped replica misses if speed thresholds are checked.
 const MISSED_MESSAGES: u32 = 20_000;
 const OUT_OF_SERVICE: &str = "this node is out of service";
-/// What a node logs when a write fails. The last one also covers Raft's snapshot.
+/// Log messages that report a failed write. Only the last one covers a failed Raft snapshot.
 const WRITE_FAILURES: [&str; 3] = [
     "failed to write the Raft log",
     "failed to apply the cluster's writes",
