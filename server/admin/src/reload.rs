@@ -53,7 +53,7 @@ impl Admin {
                     tracing::error!("failed to reload the configuration: {problem}");
                 }
             })?;
-        config_file::log_notes(&notes);
+        config_file::log_notes(&new, &notes);
         let data_dir = meerkat_config::data_dir(self.data_option.as_deref(), &environment, &new);
         meerkat_backends::resolve_paths(&mut new, data_dir);
         let level = self.logging.level();

@@ -105,6 +105,12 @@ pub enum ConfigErrorKind {
         /// The most similar known key.
         nearest: String,
     },
+    /// The key no longer exists, and its value switched a protection off.
+    #[error("no longer exists, because {rule}; delete it")]
+    RemovedKey {
+        /// The behavior that always applies.
+        rule: &'static str,
+    },
     /// The setting selects a backend that this binary was built without.
     #[error("this binary was built without it; build with `--features {feature}`")]
     NotCompiled {

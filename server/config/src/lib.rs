@@ -39,6 +39,7 @@ mod push;
 mod reach;
 mod read;
 pub mod redis_url;
+mod removed;
 mod render;
 mod s2s;
 mod s3;
@@ -168,6 +169,8 @@ pub fn parse(
         listener.port_is_written.0 =
             read::is_set(&tree, &["listen", "metrics", &index.to_string(), "port"]);
     }
+
+    config.removed_keys.0 = reader.removed_keys;
 
     let mut problems = reader.problems;
     problems.extend(check::check(&config, &tree));

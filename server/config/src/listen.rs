@@ -240,9 +240,9 @@ settings! {
         /// listener.
         restart port: u16 = 9100;
     }
-    source_flag {
+    as_written {
         /// Whether the file or the environment sets `port`.
-        port_is_written
+        port_is_written: bool;
     }
 }
 

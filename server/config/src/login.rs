@@ -231,9 +231,6 @@ settings! {
         /// {domain} with the served domain. Use "{user}@{domain}" for `mail` or
         /// `userPrincipalName`.
         restart attribute_value: String = "{user}".to_owned();
-        /// Reject password and token logins for entries that userAccountControl, accountExpires,
-        /// pwdAccountLockedTime or nsAccountLock mark as disabled.
-        restart refuse_disabled: bool = true;
         /// An additional LDAP filter that a user's entry must match. {domain} is replaced with the
         /// served domain.
         restart filter: String = "(objectClass=*)".to_owned();

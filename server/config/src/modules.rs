@@ -116,11 +116,9 @@ settings! {
         now welcome_message: String = String::new();
         /// Send `general.admins` a message about each account that a user registers.
         now notify_admins: bool = false;
-        /// Let users register a name in `general.admins` only with an invitation that an operator
-        /// reserved for it.
-        now protect_admins: bool = true;
-        /// Further names that users can register only with such an invitation, such as "abuse" (on
-        /// all domains) or "support@example.com".
+        /// Names that, like those in `general.admins`, users can register only with an invitation
+        /// that an operator reserved for them, such as "abuse" (on all domains) or
+        /// "support@example.com".
         now reserved_names: Vec<String> = vec![];
         /// Regular expressions that each name that a user registers must match, such as
         /// "^[a-z0-9.]{3,}$". A name must not match one that begins with "!", such as "!admin".
@@ -132,10 +130,6 @@ settings! {
         /// The minimum number of characters of a password that a user chooses. It does not apply
         /// to passwords that an operator sets.
         now min_password_length: u32 = 0, in 0..=128;
-        /// Attach rights to names instead of accounts: a user who registers a name gets the
-        /// affiliations and subscriptions that were granted to it, and the next holder of a deleted
-        /// name can edit the former one's messages and PubSub items. This is insecure.
-        now inherit_rights: bool = false;
     }
 }
 

@@ -88,12 +88,6 @@ settings! {
         /// The rate limit for invitations, voice requests and membership requests of one account in
         /// one room. It is ten times as high for room admins and owners.
         now invitations_per_minute: u32 = 20, in 1..=100_000;
-        /// Make a user who registers in an open room a member. A member keeps access when the room
-        /// becomes members-only or moderated, and when the member's domain is banned.
-        now registration_grants_membership: bool = false;
-        /// Require members to join with a room's current password before they get its archive,
-        /// inbox entry and notifications. Applies to passwords that were set while this key was on.
-        now members_need_password: bool = true;
         /// When the account of a MUC room's only owner is deleted, make an admin or a member the
         /// owner, and delete a members-only room that has no members left.
         now replace_deleted_owners: bool = true;

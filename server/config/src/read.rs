@@ -4,6 +4,7 @@ use std::borrow::Cow;
 
 use crate::Config;
 use crate::error::{ConfigError, ConfigErrorKind};
+use crate::removed::RemovedKey;
 use crate::schema::{Key, Section, Setting, SettingView};
 use crate::source::{Content, Node, parse_value};
 use crate::suggestions::{nearest_key, nearest_word};
@@ -11,6 +12,7 @@ use crate::values::Tables;
 
 pub(crate) struct ConfigReader {
     pub problems: Vec<ConfigError>,
+    pub removed_keys: Vec<&'static str>,
     /// The full paths of all known keys.
     known: Vec<String>,
 }
@@ -19,7 +21,11 @@ impl ConfigReader {
     pub fn new(problems: Vec<ConfigError>) -> ConfigReader {
         let mut known = Vec::new();
         collect_keys(&Config::default(), "", &mut known);
-        ConfigReader { problems, known }
+        ConfigReader {
+            problems,
+            removed_keys: Vec::new(),
+            known,
+        }
     }
 
     pub fn report(&mut self, node: &Node, path: &str, fault: ConfigErrorKind) {
@@ -40,6 +46,16 @@ impl ConfigReader {
                 found: node.kind(),
             },
         );
+    }
+
+    pub fn boolean(&mut self, node: &Node, path: &str) -> Option<bool> {
+        match &node.content {
+            Content::Boolean(value) => return Some(*value),
+            Content::Text(text) if text == "true" => return Some(true),
+            Content::Text(text) if text == "false" => return Some(false),
+            _ => self.wrong_type(node, path, "true or false"),
+        }
+        None
     }
 
     /// Reads a string that must be one of `words`.
@@ -87,6 +103,13 @@ impl ConfigReader {
     }
 
     fn unknown(&mut self, node: &Node, path: &str) {
+        if let Some(key) = RemovedKey::find(path) {
+            self.removed_keys.push(key.path);
+            if let Some(Err(error)) = self.boolean(node, path).map(|value| key.check(value)) {
+                self.report(node, path, error);
+            }
+            return;
+        }
         let kind = match nearest_key(&without_indices(path), &self.known) {
             Some(nearest) => ConfigErrorKind::MisspelledKey {
                 nearest: nearest.to_owned(),

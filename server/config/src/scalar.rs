@@ -153,13 +153,7 @@ impl Scalar for bool {
     }
 
     fn from_node(node: &Node, _: &Key, path: &str, reader: &mut ConfigReader) -> Option<Self> {
-        match &node.content {
-            Content::Boolean(value) => return Some(*value),
-            Content::Text(text) if text == "true" => return Some(true),
-            Content::Text(text) if text == "false" => return Some(false),
-            _ => reader.wrong_type(node, path, "true or false"),
-        }
-        None
+        reader.boolean(node, path)
     }
 
     fn to_toml(&self) -> Option<String> {

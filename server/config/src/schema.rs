@@ -72,13 +72,13 @@ pub(crate) trait Setting {
     }
 }
 
-/// A flag that records how a section was written. It always compares equal, so that configurations
-/// are compared only by their values.
-#[derive(Debug, Clone, Copy, Default)]
-pub(crate) struct SourceFlag(pub bool);
+/// Records how a section was written. It always compares equal, so that configurations are compared
+/// only by their values.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct AsWritten<T>(pub T);
 
-impl PartialEq for SourceFlag {
-    fn eq(&self, _: &SourceFlag) -> bool {
+impl<T> PartialEq for AsWritten<T> {
+    fn eq(&self, _: &Self) -> bool {
         true
     }
 }
@@ -109,8 +109,8 @@ pub(crate) enum SettingView<'a> {
 /// EXAMPLE;`. APPLIES is `now`, `new` or `restart` (when a change takes effect), `required` (no
 /// default), `required_restart` (no default, and a change needs a restart), or `section`
 /// (a subtable). RANGE limits a number. EXAMPLE is TOML that the reference file shows for a key
-/// that is unset by default. A final `source_flag { NAME }` adds a [`SourceFlag`] field, which is not a
-/// key and changes only on restart.
+/// that is unset by default. A final `as_written { NAME: TYPE; }` adds [`AsWritten`] fields, which
+/// are no keys and change only on restart.
 ///
 /// The doc comment of a key is its description in the reference file, and must end with a period.
 macro_rules! settings {
@@ -122,25 +122,25 @@ macro_rules! settings {
                 $applies:ident $key:ident : $Type:ty = $default:expr $(, in $range:expr)? $(, like $example:literal)? ;
             )*
         }
-        $( source_flag { $(#[doc = $source_flag_doc:literal])+ $source_flag:ident } )?
+        $( as_written { $( $(#[doc = $fact_doc:literal])+ $fact:ident : $Fact:ty; )+ } )?
     ) => {
         $(#[doc = $about])+
         #[derive(Debug, Clone, PartialEq)]
         pub struct $Name {
             $( $(#[doc = $doc])+ pub $key: $Type, )*
-            $( $(#[doc = $source_flag_doc])+ pub(super) $source_flag: $crate::schema::SourceFlag, )?
+            $($( $(#[doc = $fact_doc])+ pub(super) $fact: $crate::schema::AsWritten<$Fact>, )+)?
         }
 
         impl Default for $Name {
             fn default() -> Self {
-                $Name { $( $key: $default, )* $( $source_flag: Default::default(), )? }
+                $Name { $( $key: $default, )* $($( $fact: Default::default(), )+)? }
             }
         }
 
         impl $crate::schema::Reload for $Name {
             fn keep_until_restart(&mut self, running: &Self) {
                 $( settings!(@keep $applies self.$key, running.$key); )*
-                $( self.$source_flag = running.$source_flag; )?
+                $($( self.$fact.clone_from(&running.$fact); )+)?
             }
         }
 

@@ -55,9 +55,18 @@ settings! {
         /// docs/integrate/webhooks.md.
         restart webhook: Tables<Webhook> = Tables::default();
     }
+    as_written {
+        /// The keys that are set, but no longer exist.
+        removed_keys: Vec<&'static str>;
+    }
 }
 
 impl Config {
+    /// Returns the keys that were ignored, because the server always behaves as they ask.
+    pub fn removed_keys(&self) -> &[&'static str] {
+        &self.removed_keys.0
+    }
+
     /// Sets the data directory and the paths that default to it, and chooses the main store.
     pub fn resolve_paths(&mut self, data_dir: PathBuf, sqlite_has_data: fn(&Path) -> bool) {
         self.storage.choose_main(&data_dir, sqlite_has_data);
@@ -288,9 +297,6 @@ settings! {
         /// checked again, or "none". A disabled or deleted account loses its sessions and push
         /// registrations.
         restart recheck_seconds: Limit = Limit::AtMost(3_600), in 1..=604_800;
-        /// A password change ends the account's other sessions, their push registrations, and its
-        /// invitations and upload slots. If false, it ends only tokens and unfinished logins.
-        restart password_change_ends_access: bool = true;
         /// The number of PBKDF2 iterations for SCRAM credentials. A change applies only to
         /// passwords that are set afterwards.
         now scram_iterations: u32 = 10_000, in 4_096..=10_000_000;

@@ -73,9 +73,6 @@ settings! {
         now reset_hours: u32 = 24, in 1..=8_760;
         /// The maximum number of open invitations per account, except for administrators.
         now per_account: u32 = 20, in 0..=10_000;
-        /// Let an invitation create an account only while its creator could still create that
-        /// invitation. If false, leaving `general.admins` or a change of `who` does not affect it.
-        now recheck_creator: bool = true;
         /// Your name on the site's pages, including the web client. Default: the domain.
         now site_name: Option<String> = None, like "\"The Capulets\"";
         /// Your logo on those pages: an SVG, PNG, JPEG or WebP file of at most 1 MiB.

@@ -97,18 +97,6 @@ async fn diagnose_missing(admin: &BareJid, config: &Config, node: &Node) -> Find
     if node.directory.is_external(admin) {
         return Finding::ok(CHECK, format!("{admin} gets an account at the first login"));
     }
-    let modules = &config.modules;
-    let has_self_service =
-        modules.invites.enabled || (modules.register.enabled && modules.register.open);
-    if has_self_service && !modules.register.protect_admins {
-        return Finding::warning(
-            CHECK,
-            format!(
-                "{admin} has no account, and a user who registers this name becomes an administrator"
-            ),
-            "create the account with `meerkatctl account registerUser`, or set modules.register.protect_admins = true",
-        );
-    }
     // The `store` check reports an error.
     if node.invites.is_reserved(admin).await.unwrap_or(false) {
         return Finding::ok(

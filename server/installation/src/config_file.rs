@@ -48,8 +48,11 @@ pub fn load_with_notes(
     }
 }
 
-/// Logs the notes of [`load_with_notes`].
-pub fn log_notes(notes: &[Note]) {
+/// Logs the notes of [`load_with_notes`], and the keys that it ignored.
+pub fn log_notes(config: &Config, notes: &[Note]) {
+    if let keys @ [_, ..] = config.removed_keys() {
+        tracing::info!(keys = keys.join(", "), "ignored keys that no longer exist");
+    }
     for note in notes {
         tracing::warn!("converted from MongooseIM: {note}");
     }

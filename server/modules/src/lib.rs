@@ -195,7 +195,7 @@ pub fn install(parts: &ModuleDependencies) -> Result<ModuleRegistry, Vec<ModuleC
     add(on.mam.enabled, Arc::new(mam::Mam::new(live())));
     add(
         on.offline.enabled && !on.mam.enabled,
-        Arc::new(mam::Retractions::new(live())),
+        Arc::new(mam::Retractions::default()),
     );
 
     // Copies.

@@ -304,7 +304,7 @@ impl Invites {
         });
         let config = self.config.load();
         let settings = &config.modules.invites;
-        if settings.recheck_creator && !config.general.admins.contains(inviter) {
+        if !config.general.admins.contains(inviter) {
             invite.registers &= settings.who == Inviters::Everybody && !invite.needs_admin;
         }
         // The new account would be free of its inviter's limit.

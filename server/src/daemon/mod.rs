@@ -67,7 +67,7 @@ pub fn main() -> ExitCode {
         print!("{}", meerkat_config::resolved_toml(&config));
     }
     let logging = Arc::new(logging::init(&config.general));
-    config_file::log_notes(&notes);
+    config_file::log_notes(&config, &notes);
     for warning in mongooseim_image::warnings(file.as_deref(), &environment) {
         tracing::warn!("{warning}");
     }

@@ -51,20 +51,6 @@ async fn returning_node_applies_each_event_before_it_serves_the_session() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn returning_node_applies_a_recovery_despite_the_opt_out() {
-    let mut config = Config::default();
-    config.auth.password_change_ends_access = false;
-    let server = start(config, 3).await;
-    let mut thief = log_in(&server, CUT_OFF.0, "juliet").await;
-    cut_off(&server).await;
-    apply(&server, Event::Recovery).await;
-    server.network().expect("a cluster").heal();
-    sleep(SETTLED).await;
-    thief.drain().await.expect("valid XML");
-    assert!(thief.is_closed);
-}
-
-#[tokio::test(start_paused = true)]
 async fn returning_node_closes_a_revoked_device_that_has_set_the_password() {
     let server = start(Config::default(), 3).await;
     let mut thief = open(&server, CUT_OFF.0).await;

@@ -13,10 +13,10 @@ mod actions;
 mod cast;
 mod credentials;
 mod events;
+mod faults;
 mod missed_events;
 mod model;
 mod observations;
-mod opt_outs;
 pub mod stream;
 mod world;
 
@@ -26,7 +26,7 @@ use rand::rngs::StdRng;
 use tracing_subscriber::util::SubscriberInitExt;
 
 use events::{Generator, Step};
-use world::{Adjust, World};
+use world::{Fault, World};
 
 /// The number of random steps that follow a seed's opening.
 const STEPS: usize = 25;
@@ -51,7 +51,7 @@ struct Failure {
 fn run_seeds(nodes: usize, usual: u64) {
     let mut failed = Vec::new();
     for seed in seeds(0..usual) {
-        let Err(mut failure) = in_paused_time(explore(nodes, seed, |_| {})) else {
+        let Err(mut failure) = in_paused_time(explore(nodes, seed, Some)) else {
             continue;
         };
         if std::env::var_os("MEERKAT_SEED").is_some() {
@@ -68,10 +68,10 @@ fn run_seeds(nodes: usize, usual: u64) {
     assert!(failed.is_empty(), "the seeds {failed:?} fail");
 }
 
-async fn explore(nodes: usize, seed: u64, adjust: Adjust) -> Result<(), Failure> {
+async fn explore(nodes: usize, seed: u64, fault: Fault) -> Result<(), Failure> {
     let without = std::env::var("MEERKAT_WITHOUT").unwrap_or_default();
     let mut generator = Generator::new(StdRng::seed_from_u64(seed), seed, nodes, &without);
-    let mut world = World::start(nodes, false, adjust).await;
+    let mut world = World::start(nodes, false, fault).await;
     for step in generator.opening() {
         world.take(step).await?;
     }
@@ -84,7 +84,7 @@ async fn explore(nodes: usize, seed: u64, adjust: Adjust) -> Result<(), Failure>
 
 fn replay(nodes: usize, steps: &[Step], is_traced: bool) -> Result<(), Failure> {
     in_paused_time(async {
-        let mut world = World::start(nodes, is_traced, |_| {}).await;
+        let mut world = World::start(nodes, is_traced, Some).await;
         for step in steps {
             world.take(*step).await?;
         }

@@ -16,7 +16,7 @@ use xmpp_core::Stanza;
 
 use crate::access::Failure;
 use crate::access::cast::{Device, GROUP, HOME, Name, Room};
-use crate::access::events::Step;
+use crate::access::events::{Event, Step};
 use crate::access::model::{Model, Note, Verdict};
 use crate::access::stream::{Outcome, Resumption, Stream};
 
@@ -46,13 +46,15 @@ pub const MEMBERSHIP_CHANGE: Duration = Duration::from_secs(6);
 /// The time after which the devices of lost sessions get a push notification.
 const WAKE_UP_DELAY: Duration = Duration::from_secs(2);
 
-/// Changes the server's configuration, which the model does not see.
-pub type Adjust = fn(&mut Config);
+/// Returns what the server is given instead of an event, which the model does not see. With `None`,
+/// the event is confirmed, and has no effect.
+pub type Fault = fn(Event) -> Option<Event>;
 
 pub struct World {
     pub model: Model,
     server: InProcessServer,
     is_traced: bool,
+    fault: Fault,
     pub steps: Vec<Step>,
     pub steward: Stream,
     /// The streams of sessions, until the server or the device closes them.
@@ -76,15 +78,14 @@ pub struct World {
 }
 
 impl World {
-    pub async fn start(nodes: usize, is_traced: bool, adjust: Adjust) -> World {
-        let started = Box::pin(World::try_start(nodes, is_traced, adjust)).await;
+    pub async fn start(nodes: usize, is_traced: bool, fault: Fault) -> World {
+        let started = Box::pin(World::try_start(nodes, is_traced, fault)).await;
         started.expect("failed to start the server")
     }
 
-    async fn try_start(nodes: usize, is_traced: bool, adjust: Adjust) -> Outcome<World> {
-        let mut config = meerkat_config::parse(CONFIGURATION, Path::new("access.toml"), &[])
+    async fn try_start(nodes: usize, is_traced: bool, fault: Fault) -> Outcome<World> {
+        let config = meerkat_config::parse(CONFIGURATION, Path::new("access.toml"), &[])
             .map_err(|problems| problems.to_string())?;
-        adjust(&mut config);
         let server = InProcessServer::new(config, nodes).await?;
         for node in &server.nodes {
             // This starts the background jobs, one of which removes domains.
@@ -103,6 +104,7 @@ impl World {
             model: Model::default(),
             server,
             is_traced,
+            fault,
             steps: Vec::new(),
             steward,
             sessions: BTreeMap::new(),
@@ -143,7 +145,10 @@ impl World {
             sleep(MEMBERSHIP_CHANGE + WAKE_UP_DELAY).await;
             self.notifications().await?;
         }
-        let is_accepted = Box::pin(self.perform(step.event, step.node)).await?;
+        let is_accepted = match (self.fault)(step.event) {
+            Some(event) => Box::pin(self.perform(event, step.node)).await?,
+            None => verdict != Verdict::No,
+        };
         agree(verdict, is_accepted, || "the event is accepted".into())?;
         self.model.record(step.event, is_accepted);
         self.settle().await;

@@ -152,8 +152,7 @@ async def sleeping_members():
 
 
 async def room_with_sleepers(state):
-    # The members get their affiliations before they register.
-    server = Meerkat(UNBOUNDED + "c2s.resume_seconds = 3600\nmodules.register.inherit_rights = true")
+    server = Meerkat(UNBOUNDED + "c2s.resume_seconds = 3600")
     server.command = ["taskset", "-c", "0", *server.command]
     await server.start()
     room, notified = f"family@conference.{server.domain}", []
@@ -187,6 +186,11 @@ async def room_with_sleepers(state):
 
     owner = await log_in("member0")
     await join(owner, "member0")
+    # A registration would end the affiliations of its name.
+    for number in range(1, 1000):
+        wire = await Wire.to_server(server)
+        await wire.register(f"member{number}")
+        wire.writer.close()
     # Members come first: a members-only room would invite each of them.
     for first in range(1, 1000, 111):
         jids = (f"member{number}@{server.domain}" for number in range(first, first + 111))

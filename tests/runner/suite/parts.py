@@ -81,7 +81,7 @@ SLOW_TESTS = {
                                   "kafka::tests::publish_waits_for_an_unavailable_broker",
                                   "wal::small_commits_reuse_a_short_wal_which_recovers_every_commit"],
     "load/stub": ["phones_detect_faults"],
-    "tests/access": ["opt_outs::",
+    "tests/access": ["faults::",
                      "access_follows_the_model_on_three_nodes"],
     "tests/availability": [""],
     "tests/boundaries": ["slow_columns", "between_two_nodes"],

@@ -510,3 +510,35 @@ fn incomplete_logins_and_an_avoidable_archive_are_errors() {
         assert!(found.contains(&format!("{key}: ")), "{toml}: {found}");
     }
 }
+
+#[test]
+fn removed_key_is_ignored_unless_it_switched_a_protection_off() {
+    let safe_values = [
+        ("auth.password_change_ends_access", true),
+        ("auth.ldap.refuse_disabled", true),
+        ("modules.register.protect_admins", true),
+        ("modules.register.inherit_rights", false),
+        ("modules.invites.recheck_creator", true),
+        ("modules.muc.registration_grants_membership", false),
+        ("modules.muc.members_need_password", true),
+    ];
+    for (key, safe) in safe_values {
+        let config = read(&format!("{key} = {safe}")).unwrap();
+        assert_eq!(config, Config::default());
+        assert_eq!(config.removed_keys(), [key]);
+
+        let errors = error_lines(&format!("{key} = {}", !safe), &[]);
+        let expected = format!("m.toml:1: {key}: no longer exists, because ");
+        assert!(
+            matches!(&*errors, [one] if one.starts_with(&expected)),
+            "{errors:?}"
+        );
+    }
+    assert_eq!(
+        error_lines("", &[("MEERKAT__AUTH__LDAP__REFUSE_DISABLED", "false")]),
+        [
+            "MEERKAT__AUTH__LDAP__REFUSE_DISABLED: auth.ldap.refuse_disabled: no longer exists, \
+          because a disabled LDAP entry cannot log in; delete it"
+        ]
+    );
+}

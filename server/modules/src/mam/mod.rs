@@ -40,7 +40,7 @@ pub struct Mam {
 impl Mam {
     pub fn new(live: Arc<ArcSwap<Config>>) -> Mam {
         Mam {
-            retractions: Retractions::new(live.clone()),
+            retractions: Retractions::default(),
             live,
             queries: ArchiveQueries::default(),
             retries: Retries::default(),

@@ -52,19 +52,13 @@ impl Rooms {
         authorship.has_predecessor_in(room, account, router).await
     }
 
-    /// Returns whether the next holder of a deleted name counts as the same author.
-    pub(super) fn inherits_authorship(&self) -> bool {
-        self.config.load().modules.register.inherit_rights
-    }
-
     /// Returns the authorship of a JID. Without a local account, it covers all messages of the JID.
     pub(super) async fn authorship(
         &self,
         author: &BareJid,
         router: &Router,
     ) -> Result<Authorship, StoreError> {
-        if !self.inherits_authorship()
-            && router.is_served(author.domain())
+        if router.is_served(author.domain())
             && let Some(account) = router.store().account(author).await?
         {
             let may_reuse_name = self.occupant_ids.is_numbered(account.number, router);

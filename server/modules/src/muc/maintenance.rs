@@ -231,9 +231,7 @@ impl Rooms {
         account: &BareJid,
         router: &Arc<Router>,
     ) -> Result<(), StoreError> {
-        if !self.inherits_authorship() {
-            self.occupant_ids.number_new_accounts(router).await?;
-        }
+        self.occupant_ids.number_new_accounts(router).await?;
         let mut after = AccountNumber(0);
         loop {
             let rooms = router.store().affiliations_of(account, after, 64).await?;

@@ -31,8 +31,7 @@ pub struct RoomRecord {
     /// The `config_version` at which the password last changed.
     pub password_version: u64,
     /// Whether members need the password to read the room. Unset if the password was imported or
-    /// set by an earlier release, which did not record who has it. It has no effect while
-    /// `modules.muc.members_need_password` is off.
+    /// set by an earlier release, which did not record who has it.
     pub members_need_password: bool,
     /// Incremented on each affiliation change and, in MUC Light, on each configuration change.
     pub version: u64,
@@ -167,16 +166,11 @@ impl RoomRecord {
 
     /// Returns whether a user with this effective affiliation and entry is known to be able to
     /// enter the room. An owner can read the password in the configuration form.
-    pub(super) fn admits(
-        &self,
-        affiliation: Affiliation,
-        entry: Option<&Member>,
-        members_need_password: bool,
-    ) -> bool {
+    pub(super) fn admits(&self, affiliation: Affiliation, entry: Option<&Member>) -> bool {
         affiliation >= self.min_affiliation()
             && (self.config.password.is_empty()
                 || affiliation == Affiliation::Owner
-                || (affiliation >= Affiliation::Member && !members_need_password)
+                || (affiliation >= Affiliation::Member && !self.members_need_password)
                 || entry.is_some_and(|entry| entry.password_version == Some(self.password_version)))
     }
 
@@ -269,7 +263,6 @@ pub async fn readable_rooms(
     let mut rooms = subscribed(store.affiliations_in(account, among).await?)?;
     rooms.retain(|(_, room, _)| router.has_rooms_at(room.domain()));
     rooms.retain(|(_, room, _)| router.reaches(&room.jid(), &account.jid(), None));
-    let config = Arc::clone(&router.federation().config());
     // Every MUC Light room admits its members and shows their JIDs, so its record is not needed.
     let light = rooms.extract_if(.., |(_, room, member)| {
         member.affiliation >= Affiliation::Member
@@ -302,9 +295,7 @@ pub async fn readable_rooms(
                 _ => member.affiliation,
             };
             let record = decode::<RoomRecord>(record)?;
-            let needs_password =
-                record.members_need_password && config.modules.muc.members_need_password;
-            if record.admits(affiliation, Some(member), needs_password) {
+            if record.admits(affiliation, Some(member)) {
                 readable.push(ReadableRoom {
                     number: *number,
                     jid: room.clone(),

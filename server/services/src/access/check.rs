@@ -56,7 +56,8 @@ impl Access {
             salt: salt.map(SaltDigest::of),
             ..Credentials::default()
         };
-        if self.counts_recoveries(jid) {
+        // A local account's recovery sets a new password, which ends its sessions.
+        if self.directory.is_external(jid) {
             // If the count is unknown, the login is valid only for an account without recoveries.
             let (account, count) = self.recoveries(jid).await.unwrap_or_default();
             credentials.account = account;
@@ -94,13 +95,6 @@ impl Access {
         };
         let count = count_recoveries(&router, account.number).await?;
         Ok((Some(account.number), count))
-    }
-
-    /// Returns whether the account has sessions that a new password does not end.
-    pub(super) fn counts_recoveries(&self, jid: &BareJid) -> bool {
-        let config = self.config.load();
-        self.directory.is_external(jid)
-            || (!config.auth.password_change_ends_access && !config.allows_anonymous(jid.domain()))
     }
 
     /// Returns the reason why these credentials are no longer valid, if there is one.
@@ -146,8 +140,7 @@ impl Access {
             }
             salts = record.map(|(_, salts)| salts);
         }
-        let needs_password = stage == Stage::Login || config.auth.password_change_ends_access;
-        if let Some(own) = credentials.salt.filter(|_| needs_password)
+        if let Some(own) = credentials.salt
             && !(stage == Stage::Login && self.login_reads.confirms(jid, own, &router))
         {
             let salts = match salts {

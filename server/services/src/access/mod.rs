@@ -105,9 +105,6 @@ impl Access {
         uninterrupted(async move {
             let account = access.existing(&jid).await?;
             access.set_password(&jid, &password, by.as_deref()).await?;
-            if !access.config.load().auth.password_change_ends_access {
-                return Ok(());
-            }
             let is_by_session = by.is_some();
             let ended = access.end_holdings(&account, Denial::PasswordChanged, by);
             match ended.await {
@@ -237,7 +234,7 @@ impl Access {
         let capabilities = router.capabilities();
         if !capabilities.check(Capability::RecoveryCounts).await? {
             let has_certificates = self.config.load().auth.certificates.ca.is_some();
-            return Ok(!has_certificates && !self.counts_recoveries(&account.jid));
+            return Ok(!has_certificates && !self.directory.is_external(&account.jid));
         }
         let count = |count: &mut Option<u32>| *count = Some(count.unwrap_or(0).saturating_add(1));
         let items = check::collection(&router, account.number);

@@ -28,9 +28,7 @@ pub(crate) async fn is_withheld(
     let settings = &config.modules.register;
     let is_listed = (settings.reserved_jids(jid.domain()).flatten()).any(|it| it == *jid);
     let has_provider = config.uses_single_sign_on(jid);
-    if ((settings.protect_admins || has_provider) && config.general.admins.contains(jid))
-        || is_listed
-    {
+    if config.general.admins.contains(jid) || is_listed {
         return Ok(true);
     }
     if settings.keep_deleted_days == 0 && !has_provider {

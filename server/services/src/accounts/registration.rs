@@ -46,18 +46,16 @@ impl AccountManager {
         jid: &BareJid,
         secrets: Vec<ScramSecret>,
     ) -> AccountResult {
-        let (router, config) = (self.router()?, self.config.load_full());
+        let router = self.router()?;
         // The rights end after every check and before the account exists, so that no crash leaves
         // an account with them. Each step can take long enough for someone else to get the name.
-        if !config.modules.register.inherit_rights {
-            for hook in &router.modules().account_removal {
-                self.check_unused(jid).await?;
-                let cleared = hook.on_account_removal(jid, &router).await;
-                cleared.map_err(AccountError::Store)?;
-            }
-            let cancelled = cancel_approvals(&router, jid).await;
-            cancelled.map_err(AccountError::Store)?;
+        for hook in &router.modules().account_removal {
+            self.check_unused(jid).await?;
+            let cleared = hook.on_account_removal(jid, &router).await;
+            cleared.map_err(AccountError::Store)?;
         }
+        let cancelled = cancel_approvals(&router, jid).await;
+        cancelled.map_err(AccountError::Store)?;
         self.insert(jid, secrets).await
     }
 
@@ -65,9 +63,7 @@ impl AccountManager {
     /// account's own roster and keeps pre-approvals (RFC 6121 section 3.4).
     pub(super) async fn cancel_remaining_approvals(&self, router: &Arc<Router>, jid: &BareJid) {
         // The account is gone in any case, and a self-registration repeats this step.
-        if !self.config.load().modules.register.inherit_rights
-            && let Err(error) = cancel_approvals(router, jid).await
-        {
+        if let Err(error) = cancel_approvals(router, jid).await {
             tracing::warn!(%jid, %error, "failed to cancel the pre-approvals for a deleted account");
         }
     }

@@ -148,7 +148,7 @@ impl SelfService {
         })
     }
 
-    /// Replaces the password. With `auth.password_change_ends_access`, that ends `browser` too.
+    /// Replaces the password, which ends `browser` too.
     pub fn change_password<'a>(
         &'a self,
         browser: &'a BrowserSession,

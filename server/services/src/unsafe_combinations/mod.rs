@@ -59,8 +59,6 @@ pub enum UnsafeCombination {
         /// The domains that federate.
         domains: Vec<String>,
     },
-    /// A user who registers gets the rights that were granted to the name.
-    InheritedRights,
     /// The file of a block list has no entries.
     EmptySpamList {
         /// The file.
@@ -91,7 +89,7 @@ impl UnsafeCombination {
                 !domains.is_empty()
             }
             Self::OpenGroup { domain, .. } | Self::EscapableLimit { domain, .. } => domain == name,
-            Self::InheritedRights | Self::EmptySpamList { .. } => false,
+            Self::EmptySpamList { .. } => false,
         };
         is_concerned.then_some(self)
     }
@@ -133,9 +131,6 @@ impl UnsafeCombination {
                 "anyone can register ({}), and then send spam to any number of users of other servers",
                 named(domains)
             ),
-            Self::InheritedRights => "anyone can register a free name, and gets the rights that \
-                                      were granted to it or to its former holder"
-                .to_owned(),
             Self::EmptySpamList { file } => {
                 format!(
                     "the spam list {} is empty, and blocks no sender",
@@ -169,9 +164,6 @@ impl UnsafeCombination {
             }
             Self::UnlimitedNewAccounts { .. } => {
                 "set modules.spam.new_account_contacts_per_day, for example to 20"
-            }
-            Self::InheritedRights => {
-                "set modules.register.inherit_rights = false, or modules.register.open = false"
             }
             Self::EmptySpamList { .. } => "fill the file, or remove it from [[modules.spam.list]]",
         }

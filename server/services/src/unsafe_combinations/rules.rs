@@ -28,9 +28,6 @@ pub fn find(config: &Config, groups: &AllGroups) -> Vec<UnsafeCombination> {
         );
         found.extend(server.open_tenants());
         found.extend(server.unlimited_new_accounts());
-        if config.modules.register.inherit_rights {
-            found.push(UnsafeCombination::InheritedRights);
-        }
     }
     found.extend(config.modules.spam.list.iter().filter_map(empty_spam_list));
     found

@@ -75,8 +75,5 @@ def test_doctor_reports_an_administrator_without_an_account(start_server):
         assert finding(server) == ("warning", f"{ADMIN} has no account")
         server.call("invite/create", domain=DOMAIN, username=ADMIN.partition("@")[0])
         assert finding(server) == ("ok", f"{ADMIN} has no account yet, and an open invitation reserves the name")
-        server.configure({"general": general, "modules": {"register": {"protect_admins": False}}})
-        server.call("server/reload")
-        assert finding(server)[1].endswith("a user who registers this name becomes an administrator")
         server.account(ADMIN.partition("@")[0], is_exact=True)
         assert finding(server) == ("ok", f"{ADMIN} has an account")

@@ -63,7 +63,7 @@ def test_open_registration_and_an_empty_list(request, start_server, general, tmp
         **general,
         "storage": storage(request, store),
         "listen": {"s2s": [{"ip": Server.address, "port": free_port()}]},
-        "modules": {"register": {"enabled": True, "inherit_rights": True},
+        "modules": {"register": {"enabled": True},
                     "spam": {"list": [{"file": str(tmp_path / "spam.txt")}]}},
     })
     create = ("group", "create", "--domain", DOMAIN, "--name")

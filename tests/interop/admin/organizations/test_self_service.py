@@ -151,17 +151,15 @@ def test_apps_of_the_inviter_and_of_a_group_get_the_name(start_server, log_in):
 
 @pytest.mark.long
 def test_settings_for_passwords_and_failed_logins_apply(start_server, log_in):
-    auth = {"password_change_ends_access": False, "failed_logins_per_account": 3}
+    auth = {"failed_logins_per_account": 3}
     server = start_server({"auth": auth, "modules": {"register": {"min_password_length": 8}, "pep": {"enabled": False}}})
     juliet = server.account()
-    visitor, other, phone = signed_in(juliet), signed_in(juliet), log_in(juliet)
+    visitor, phone = signed_in(juliet), log_in(juliet)
     assert visitor.post("password", password=juliet.password, new="short").json == {"error": "passwordShort"}
-    assert visitor.post("password", password=juliet.password, new=NEW_PASSWORD).status == 200
     assert visitor.post("name", name="Juliet").json == {} and vcard_of(juliet.jid, phone) == {"NICKNAME": "Juliet"}
-    assert visitor.get("details").status == other.get("details").status == 200
     paths = ("password", "export", "delete")
     assert [visitor.post(path, password="wrong", new=NEW_PASSWORD).status for path in paths] == [403] * 3
-    assert [visitor.post(path, password=NEW_PASSWORD, new=NEW_PASSWORD).status for path in paths] == [429] * 3
+    assert [visitor.post(path, password=juliet.password, new=NEW_PASSWORD).status for path in paths] == [429] * 3
 
 
 @pytest.mark.long

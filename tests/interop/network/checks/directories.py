@@ -270,9 +270,8 @@ async def disabled_ldap_accounts_lose_their_tokens():
                "lasting": "accountExpires: 0"}
     slapd = await Verona().serve(dict.fromkeys(disabled | enabled, ""))
     server = await with_ldap(slapd.url, "auth.recheck_seconds = 1").start()
-    lenient = await with_ldap(slapd.url, "auth.ldap.refuse_disabled = false").start()
-    phones, kept = [Device(server, user) for user in disabled | enabled], Device(lenient, "locked")
-    for phone in (*phones, kept):
+    phones = [Device(server, user) for user in disabled | enabled]
+    for phone in phones:
         has(await phone.by_password(), "<token")
     await slapd.serve(disabled | enabled)
     for phone in phones:
@@ -281,7 +280,6 @@ async def disabled_ldap_accounts_lose_their_tokens():
         has(await phone.by_token(), EXPIRED if phone.user in disabled else "<bound")
         if phone.user in disabled:
             has(await phone.by_password(), WRONG)
-    has(await kept.by_token(), "<bound")
 
 
 @long

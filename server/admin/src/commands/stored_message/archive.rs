@@ -166,11 +166,10 @@ impl<'a> Archive<'a> {
 
     /// Returns the time from which the messages of a JID are those of its current account.
     async fn held_since(&self, jid: Option<&BareJid>) -> Result<Millis, Refusal> {
-        let node = &self.admin.node;
-        let Some(jid) = jid.filter(|_| !node.config().modules.register.inherit_rights) else {
+        let Some(jid) = jid else {
             return Ok(0);
         };
-        let account = node.router.store().account(jid).await?;
+        let account = self.admin.node.router.store().account(jid).await?;
         Ok(account.map_or(0, |account| account.created))
     }
 

@@ -102,8 +102,7 @@ impl Ldap {
             }
             let mut names = [&*name_attribute, "cn"].into_iter();
             let name = names.find_map(|name| values(&entry, name).first().cloned());
-            let is_disabled = disabled::is_disabled(&entry, SystemTime::now());
-            let unlisted = if settings.refuse_disabled && is_disabled {
+            let unlisted = if disabled::is_disabled(&entry, SystemTime::now()) {
                 Some(SkipReason::Disabled)
             } else {
                 // A service account of Active Directory is a computer. It logs in, but is no colleague.

@@ -154,10 +154,7 @@ impl Ldap {
         password: Option<&str>,
     ) -> Result<Outcome, LdapError> {
         let LdapSettings {
-            base,
-            attribute,
-            refuse_disabled,
-            ..
+            base, attribute, ..
         } = &self.settings;
         let base = base.as_deref().unwrap_or_default();
         let (mut ldap, _driver) = self.connect().await?;
@@ -181,7 +178,7 @@ impl Ldap {
         let subject = entry.as_ref().and_then(entry::id_of).map(Subject::of_entry);
         let outcome = match &entry {
             None => Outcome::Unknown,
-            Some(entry) if *refuse_disabled && disabled::is_disabled(entry, SystemTime::now()) => {
+            Some(entry) if disabled::is_disabled(entry, SystemTime::now()) => {
                 Outcome::Disabled(subject)
             }
             Some(_) => Outcome::Accepted(subject),

@@ -13,8 +13,6 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use arc_swap::ArcSwap;
-use meerkat_config::Config;
 use meerkat_router::account_cache::privacy::Traffic;
 use meerkat_router::boundary::Authority;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder};
@@ -48,14 +46,12 @@ pub struct Retractions {
     /// with long searches.
     deep_search: Semaphore,
     former_holders: FormerHolders,
-    live: Arc<ArcSwap<Config>>,
 }
 
-impl Retractions {
-    pub fn new(live: Arc<ArcSwap<Config>>) -> Retractions {
+impl Default for Retractions {
+    fn default() -> Retractions {
         Retractions {
             former_holders: FormerHolders::default(),
-            live,
             deep_search: Semaphore::new(1),
         }
     }
@@ -163,8 +159,7 @@ impl Retractions {
         }
         let store = router.store();
         let local_parties = routed.sender_account.as_deref().zip(recipient.as_deref());
-        let checked = local_parties.filter(|_| !self.live.load().modules.register.inherit_rights);
-        let needs_search = match checked {
+        let needs_search = match local_parties {
             Some((sender, recipient)) if is_correction => {
                 self.former_holders
                     .has_conversation(sender, recipient, store)

@@ -14,17 +14,7 @@ use crate::muc::record::Member;
 impl Room {
     pub(super) fn may_view_contents(&self, actor: &Actor) -> bool {
         let entry = self.members.get(&actor.jid.bare());
-        actor.occupant.is_some() || self.admits(actor.affiliation, entry)
-    }
-
-    /// Returns whether a user with this effective affiliation and entry may enter the room.
-    pub(super) fn admits(&self, affiliation: Affiliation, entry: Option<&Member>) -> bool {
-        self.record
-            .admits(affiliation, entry, self.members_need_password())
-    }
-
-    pub(super) fn members_need_password(&self) -> bool {
-        self.record.members_need_password && self.config().modules.muc.members_need_password
+        actor.occupant.is_some() || self.record.admits(actor.affiliation, entry)
     }
 
     /// Returns whether an account that is not in the room is notified of mentions.
@@ -32,7 +22,7 @@ impl Room {
         let affiliation = self.affiliation_of(account);
         let entry = self.members.get(account);
         (affiliation >= Affiliation::Member || entry.is_some_and(Member::is_registered))
-            && self.admits(affiliation, entry)
+            && self.record.admits(affiliation, entry)
     }
 
     /// Returns the version of the password that an account is known to have.

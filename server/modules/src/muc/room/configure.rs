@@ -80,7 +80,7 @@ impl Room {
         let has_new_password = record.config.password != self.record.config.password;
         if has_new_password {
             record.password_version = config_version;
-            record.members_need_password = self.config().modules.muc.members_need_password;
+            record.members_need_password = true;
         }
         self.commit_members(record, members, actor.note(None))
             .await?;

@@ -125,8 +125,7 @@ impl Room {
     async fn create_by_joining(&mut self, owner: &BareJid) -> Result<(), StanzaError> {
         if let Some(destroyed) = &self.record.destroyed
             && !self.is_abandoned()
-            && !(destroyed.owners.contains(owner)
-                && (self.rooms.inherits_authorship() || self.is_older_than_room(owner).await?))
+            && !(destroyed.owners.contains(owner) && self.is_older_than_room(owner).await?)
         {
             let address = destroyed.alternate.as_ref().map(join_uri);
             let gone = StanzaError::new(Condition::Gone).with_text(

@@ -46,15 +46,14 @@ impl Room {
                 .any(|(jid, member)| self.is_notified(jid, member))
         {
             let members = || self.members_to_notify();
-            let changes =
+            let version =
                 self.record.version + self.record.config_version + self.unannounced_changes;
             let message = RoomMessage {
                 room: &self.jid,
                 stanza: &message.stanza,
                 sender: &message.sender,
                 mentioned: &concerned,
-                // A reload can change who is notified without changing the room.
-                version: 2 * changes + u64::from(self.members_need_password()),
+                version,
                 members: &members,
             };
             for (_, hook) in &self.router.modules().delivered {
@@ -90,7 +89,7 @@ impl Room {
         is_on
             && match member.affiliation {
                 Affiliation::None => member.is_registered() && self.is_subscriber(jid),
-                listed => self.admits(listed, Some(member)),
+                listed => self.record.admits(listed, Some(member)),
             }
     }
 

@@ -85,13 +85,7 @@ impl Room {
         self.count_invitation(actor)?;
         if self.registers_without_approval(actor) {
             // A stored affiliation would outlast an administrator's right to manage the room.
-            let affiliation = if self.config().modules.muc.registration_grants_membership
-                && !self.is_server_admin(&account)
-            {
-                actor.affiliation.max(Affiliation::Member)
-            } else {
-                self.own_affiliation(&account)
-            };
+            let affiliation = self.own_affiliation(&account);
             return self
                 .reserve(actor, account, affiliation, nick, offline)
                 .await;

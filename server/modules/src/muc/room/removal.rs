@@ -134,7 +134,7 @@ impl Room {
             // approval. A member without the password is locked out.
             Affiliation::Member => {
                 (self.record.config.members_only || member.nick.is_none())
-                    && self.admits(member.affiliation, Some(member))
+                    && self.record.admits(member.affiliation, Some(member))
             }
             _ => false,
         };

@@ -35,7 +35,7 @@ impl Room {
         if own == Affiliation::Owner {
             return None;
         }
-        let is_excluded = !self.admits(own, self.members.get(&caller));
+        let is_excluded = !self.record.admits(own, self.members.get(&caller));
         // Apps join and read at every connection. That counts only in a closed room, or if the
         // occupants cannot see that an owner is present.
         let is_covert = is_excluded || actor.occupant.is_none();

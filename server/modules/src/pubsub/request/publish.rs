@@ -283,9 +283,6 @@ impl Request {
         node: &Node,
         published: Millis,
     ) -> Result<bool, StoreError> {
-        if self.pubsub.config.load().modules.register.inherit_rights {
-            return Ok(false);
-        }
         // An imported item can be older than the account that the import created for its publisher.
         let stored = published.max(node.config.created);
         let sender = self.router.store().account(&self.from.bare()).await?;

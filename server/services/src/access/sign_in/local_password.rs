@@ -71,11 +71,9 @@ impl Access {
             }
             access.directory.set_secrets(&jid, secrets).await?;
             drop(turn);
-            if access.config.load().auth.password_change_ends_access {
-                // A failure is retried in the background, and the password has changed in any case.
-                let ended = access.end_holdings(&account, Denial::PasswordChanged, None);
-                let _ = ended.await;
-            }
+            // A failure is retried in the background, and the password has changed in any case.
+            let ended = access.end_holdings(&account, Denial::PasswordChanged, None);
+            let _ = ended.await;
             Ok(())
         });
         change.await.map_err(|error| match error {

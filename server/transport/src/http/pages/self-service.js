@@ -3,7 +3,7 @@
 import { element, find, input, onSubmit, post, request, showError, text } from "./page.js";
 
 /**
- * @typedef {{jid: string, name: string | null, minPasswordLength: number, passwordEndsAccess: boolean, inAdmins: boolean,
+ * @typedef {{jid: string, name: string | null, minPasswordLength: number, inAdmins: boolean,
  *   allowed: {name: boolean, password: boolean, export: boolean, delete: boolean}}} Profile
  * @typedef {{onPasswordChanged: (account: {jid: string}, password: string) => Promise<void>, onDeleted: () => void,
  *   onSignedOut: () => void}} Listener
@@ -43,7 +43,7 @@ export function showSelfService(profile, hasPassword, listener) {
   const proof = () => ({ password: input("current").value, confirmation: input("confirmation").value.trim().toLowerCase() });
   offer("#security", {
     title: "changePassword",
-    explanation: text(profile.passwordEndsAccess ? "changeEndsAccess" : "changeKeepsAccess"),
+    explanation: text("changeEndsAccess"),
     fields: ["current", "replacement"],
     async perform() {
       const replacement = input("replacement").value;

@@ -123,7 +123,6 @@ pub async fn details(visit: Visit) -> Answer {
         "inAdmins": config.general.admins.contains(&jid),
         "allowed": self_service.allowed(&jid)?,
         "minPasswordLength": config.modules.register.min_password_length,
-        "passwordEndsAccess": config.auth.password_change_ends_access,
         "passwords": visit.config.uses_single_sign_on(&jid).then_some(passwords),
         "browsers": browsers,
         "devices": Vec::from_iter(devices.chain(sessions).chain(push)),
