@@ -45,9 +45,9 @@ settings! {
         /// The event stream: publishes server events to Apache Kafka topics.
         section kafka: Kafka = Kafka::default();
     }
-    source_flag {
+    as_written {
         /// Whether `postgres.url` is set and `main` is not.
-        main_is_implied
+        main_is_implied: bool;
     }
 }
 

@@ -189,7 +189,7 @@ impl Retractions {
         let author = Author::in_chat(from, edit, router.is_served(from.domain()));
         let sources: Vec<_> = sources.collect();
         let versions = self.find_versions(&sources, &author, &target).await?;
-        if let Some((sender, recipient)) = checked
+        if let Some((sender, recipient)) = local_parties
             && former_holder::sent_any(&Vec::from_iter(versions.values()), sender, recipient, store)
                 .await?
         {
