@@ -13,7 +13,7 @@ use meerkat_config::{Config, ExternalService, ServiceKind, Transport};
 use meerkat_router::Router;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder, Scope};
 use meerkat_router::hooks::{AnswerIq, Iq, IqResult, MaybeReady};
-use meerkat_services::turn::{Credentials, Holder, RelayReport, Turn};
+use meerkat_services::turn::{Credentials, Holder, RelayReport, Stamp, Turn};
 use xmpp_core::{Element, StanzaError, date};
 
 /// The attributes by which a request selects services.
@@ -66,7 +66,7 @@ impl ExternalServices {
         let list = ServiceList {
             config: &config,
             turn: self.turn.as_deref(),
-            holder: self.holder(iq, &config)?,
+            holder: self.holder(iq, &config, router)?,
             namespace,
             now: router.now(),
         };
@@ -98,9 +98,17 @@ impl ExternalServices {
         }
     }
 
-    fn holder(&self, iq: &Iq<'_>, config: &Config) -> Result<Option<Holder>, StanzaError> {
+    fn holder(
+        &self,
+        iq: &Iq<'_>,
+        config: &Config,
+        router: &Router,
+    ) -> Result<Option<Holder>, StanzaError> {
         match (iq.account(), iq.session) {
-            (Some(account), _) => Ok(Some(Holder::account(&account))),
+            (Some(account), session) => {
+                let requested = Stamp::now(router, session.map(Arc::as_ref));
+                Ok(Some(Holder::account(&account, requested)))
+            }
             (None, Some(_)) if config.modules.external_services.anonymous => {
                 Ok(Some(Holder::anonymous(iq.from.bare())))
             }

@@ -182,7 +182,7 @@ pub(super) async fn count_recoveries(
     Ok(stored.unwrap_or(0))
 }
 
-pub(super) fn collection(router: &Router, owner: AccountNumber) -> Collection<'_> {
+pub(crate) fn collection(router: &Router, owner: AccountNumber) -> Collection<'_> {
     Collection {
         store: router.store(),
         owner,

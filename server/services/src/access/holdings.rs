@@ -13,6 +13,7 @@ use meerkat_storage::{Account, StoreError};
 
 use super::Access;
 use crate::devices::push;
+use crate::turn;
 
 /// The further attempts after the store has failed, and the delay before each.
 const RETRIES: usize = 60;
@@ -80,6 +81,9 @@ impl Access {
         let jid = &account.jid;
         let push_registrations = self.unregister_push(account, kept).await?;
         self.end_browsers(account.number).await?;
+        if self.config.load().modules.turn.enabled {
+            turn::revoke(&*self.router()?, account.number, kept).await?;
+        }
         let invitations = self
             .invites
             .remove(|_, it| it.inviter.as_ref() == Some(jid) || it.resets_password_of(jid));

@@ -31,6 +31,7 @@ use crate::devices::{Device, Devices, push};
 use crate::invites::Invites;
 use crate::uploads::Uploads;
 pub use certificates::WatchedTrust;
+pub(crate) use check::collection as account_items;
 pub use clients::{AccountClients, Revocation};
 pub use holdings::Ended;
 use sign_in::IssuedCredential;

@@ -3,7 +3,7 @@
 //! | Part | Content |
 //! |---|---|
 //! | Username | `EXPIRY:SEALED`, with the expiry in Unix seconds |
-//! | `SEALED` | The holder's number (8 bytes) and JID, padded with zeros, and encrypted |
+//! | `SEALED` | The holder's number (8 bytes) and JID, padded with zeros, and a [`Stamp`], encrypted |
 //! | Password | The HMAC of the username |
 //!
 //! TURN sends the username in cleartext, so it must not reveal the holder.
@@ -18,6 +18,7 @@ use meerkat_storage::StoreError;
 use sha2::{Digest, Sha256};
 use xmpp_core::BareJid;
 
+use super::revocation::{Stamp, is_revoked};
 use crate::sealed::Sealed;
 
 /// Marks the number of a holder without an account. No account has such a high number.
@@ -34,6 +35,8 @@ pub struct Holder {
     pub number: u64,
     /// An account, an anonymous user, or a served domain.
     pub jid: BareJid,
+    /// The request of an account, which a later password ends.
+    requested: Stamp,
 }
 
 /// Long-term credentials (RFC 8489 section 9.2).
@@ -54,17 +57,22 @@ pub struct CredentialKey {
 
 impl Holder {
     /// Returns the holder that stands for an account.
-    pub fn account(account: &AccountInfo) -> Holder {
+    pub fn account(account: &AccountInfo, requested: Stamp) -> Holder {
         Holder {
             number: account.number.0,
             jid: account.jid.clone(),
+            requested,
         }
     }
 
     /// Returns the holder that stands for an anonymous user.
     pub fn anonymous(jid: BareJid) -> Holder {
         let number = number_without_account(jid.as_str());
-        Holder { number, jid }
+        Holder {
+            number,
+            jid,
+            requested: Stamp::default(),
+        }
     }
 
     /// Returns a holder for whom the operator vouches. Each name has its own quota.
@@ -72,6 +80,7 @@ impl Holder {
         Some(Holder {
             number: number_without_account(name),
             jid: BareJid::new(None, domain).ok()?,
+            requested: Stamp::default(),
         })
     }
 
@@ -96,7 +105,10 @@ impl Holder {
             return Ok(is_allowed && !router.cluster().find(&self.jid).is_empty());
         }
         let account = router.accounts().find(&self.jid).get().await?;
-        Ok(account.is_some_and(|account| account.number.0 == self.number && !account.banned))
+        match account.filter(|account| account.number.0 == self.number && !account.banned) {
+            Some(account) => Ok(!is_revoked(router, account.number, self.requested).await?),
+            None => Ok(false),
+        }
     }
 }
 
@@ -121,6 +133,7 @@ impl CredentialKey {
         if plaintext.len() > MAX_HOLDER_BYTES {
             return None;
         }
+        plaintext.extend(holder.requested.encode());
         let sealed = Sealed::new(&plaintext, &self.sealing)?;
         let username = format!("{expires_seconds}:{}", sealed.0);
         Some(Credentials {
@@ -135,7 +148,8 @@ impl CredentialKey {
     pub fn open(&self, username: &str) -> Option<(Holder, Credentials)> {
         let (expiry, sealed) = username.split_once(':')?;
         let plaintext = Sealed(sealed.to_owned()).open(&self.sealing)?;
-        let (number, jid) = plaintext.split_first_chunk()?;
+        let (padded, stamp) = plaintext.as_chunks::<PADDING_BYTES>();
+        let (number, jid) = padded.as_flattened().split_first_chunk()?;
         let holder = Holder {
             number: u64::from_be_bytes(*number),
             jid: str::from_utf8(jid)
@@ -143,6 +157,7 @@ impl CredentialKey {
                 .trim_end_matches('\0')
                 .parse()
                 .ok()?,
+            requested: Stamp::decode(stamp).unwrap_or_default(),
         };
         let credentials = Credentials {
             username: username.to_owned(),
@@ -163,7 +178,12 @@ mod tests {
 
     fn holder(name: &str) -> Holder {
         let jid = format!("{name}@example.org").parse().expect("a JID");
-        Holder { number: 7, jid }
+        let requested = Stamp::decode(&[3; 12]).expect("a stamp");
+        Holder {
+            number: 7,
+            jid,
+            requested,
+        }
     }
 
     #[test]

@@ -2,6 +2,7 @@
 //! share. The relay itself is in `meerkat_transport::turn`.
 
 mod credentials;
+mod revocation;
 
 use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr};
@@ -14,6 +15,8 @@ pub use credentials::{CredentialKey, Credentials, Holder};
 use meerkat_config::Config;
 use meerkat_net::tls::ascii;
 use meerkat_telemetry::metrics::Metrics;
+pub use revocation::Stamp;
+pub(crate) use revocation::revoke;
 use serde::{Deserialize, Serialize};
 
 /// This node's TURN server.

@@ -198,10 +198,10 @@ impl Relay {
         loop {
             sleep(SWEEP_INTERVAL).await;
             self.state.lock().server.handle_timeout(self.now());
-            let holders = self.state.lock().server.holders();
-            for (holder, username) in holders {
+            let usernames = self.state.lock().server.usernames();
+            for username in usernames {
                 match self.account_state(&username).await {
-                    AccountState::Ended => self.state.lock().server.end_holder(holder),
+                    AccountState::Ended => self.state.lock().server.end_username(&username),
                     AccountState::Unknown => break,
                     AccountState::Active | AccountState::Unchecked => {}
                 }

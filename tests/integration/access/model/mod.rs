@@ -44,8 +44,8 @@ pub struct Model {
     invitations: BTreeMap<Name, Verdict>,
     /// The validity of each name's latest password reset link.
     reset_links: BTreeMap<Name, Verdict>,
-    /// The person to whom each name's latest TURN credentials were issued.
-    turn_holders: BTreeMap<Name, Serial>,
+    /// The person to whom each name's latest TURN credentials were issued, until they end.
+    turn_holders: BTreeMap<Name, Option<Serial>>,
     is_peddler_listed: bool,
     admins_manage_rooms: bool,
     /// By subscriber and contact.
@@ -133,10 +133,9 @@ impl Model {
         Some(invitation.min(self.may_log_in(inviter).into()))
     }
 
-    /// TURN credentials outlast a new password, so that a call continues.
     pub fn turn(&self, name: Name) -> Option<Verdict> {
         let holder = *self.turn_holders.get(&name)?;
-        Some((self.may_log_in(name) && self.accounts[&name].person == holder).into())
+        Some((self.may_log_in(name) && Some(self.accounts[&name].person) == holder).into())
     }
 
     pub fn is_connected(&self, device: Device) -> bool {
@@ -311,7 +310,10 @@ impl Model {
                 self.subscriptions.insert((inviter, name), mutual);
             }
             Invite(name) => drop(self.invitations.insert(name, Yes)),
-            RequestTurn(name) => drop(self.turn_holders.insert(name, self.accounts[&name].person)),
+            RequestTurn(name) => drop(
+                self.turn_holders
+                    .insert(name, Some(self.accounts[&name].person)),
+            ),
             KnowPeddler(name, is_on) => self.account(name).knows_peddler = is_on,
             ListPeddler(is_on) => self.is_peddler_listed = is_on,
             LetAdminsManage(is_on) => self.let_admins_manage(is_on),
@@ -411,6 +413,7 @@ impl Model {
             holdings.token = holdings.token.and(Some(No));
             holdings.has_push = false;
         }
+        self.turn_holders.entry(name).and_modify(|it| *it = None);
         self.invitations.entry(name).and_modify(|valid| *valid = No);
         self.reset_links.entry(name).and_modify(|valid| *valid = No);
     }

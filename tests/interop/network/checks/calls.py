@@ -102,7 +102,8 @@ async def turn_ends_with_the_account_on_every_node(on_postgres=True):
     call = TurnClient(second, login)
     assert await TurnClient(second, (login[0], "wrong")).request(ALLOCATE) == 401
     assert await call.request(ALLOCATE) == 0
-    await first.ctl(f"account recover --user {juliet.jid} --reset-link")
+    change = f"<query xmlns='jabber:iq:register'><username>{juliet.user}</username><password>secret</password></query>"
+    await juliet.ask(first.domain, change, "result", type="set")
     assert await call.request(REFRESH) == 0
 
     async def has_ended():
@@ -112,6 +113,13 @@ async def turn_ends_with_the_account_on_every_node(on_postgres=True):
     assert await call.request(ALLOCATE) == 403
     await first.ctl(f"account unbanUser --user {juliet.jid}")
     assert await call.request(ALLOCATE) == 0
+
+    await first.ctl(f"account recover --user {juliet.jid} --password secret")
+    await lab.until(has_ended, "the end of the allocation")
+    stolen, call = call, TurnClient(second, await credentials(await client(first, juliet.user)))
+    assert await call.request(ALLOCATE) == 0
+    assert await stolen.request(ALLOCATE) == 403
+    assert await call.request(REFRESH) == 0
     await first.ctl(f"account removeUser --user {juliet.jid}")
     await first.ctl(f"account registerUser --domain {first.domain} --username {juliet.user} --password secret")
     assert await call.request(REFRESH) == 403

@@ -7,7 +7,7 @@ mod allocation;
 mod authentication;
 mod requests;
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::net::{IpAddr, SocketAddr};
 use std::ops::RangeInclusive;
 
@@ -225,10 +225,10 @@ impl<I: Io> Server<I> {
         self.ports.contains_key(&client)
     }
 
-    /// Returns one username for each holder of allocations.
-    pub fn holders(&self) -> HashMap<u64, String> {
+    /// Returns the usernames of all allocations.
+    pub fn usernames(&self) -> HashSet<String> {
         let all = self.allocations.values();
-        all.map(|it| (it.holder, it.username.clone())).collect()
+        all.map(|it| it.username.clone()).collect()
     }
 
     /// Deletes a client's allocation, if it has one.
@@ -239,9 +239,10 @@ impl<I: Io> Server<I> {
         }
     }
 
-    /// Deletes all allocations of a holder.
-    pub fn end_holder(&mut self, holder: u64) {
-        self.end_allocations(|allocation| allocation.holder == holder);
+    /// Deletes the allocations that were created with a username. Its holder may have others that
+    /// are still valid.
+    pub fn end_username(&mut self, username: &str) {
+        self.end_allocations(|allocation| allocation.username == username);
     }
 
     /// Frees the ports of expired allocations and reservations.

@@ -90,7 +90,7 @@ impl<I: Io> Server<I> {
             (CHANNEL_BIND, _) => self.bind_channel(&request),
             (_, AccountState::Unchecked) => return Some(AccountQuery(sender.username)),
             (_, AccountState::Ended) => {
-                self.end_holder(sender.grant.holder);
+                self.end_username(&sender.username);
                 self.refuse(Refusal::Credentials, ErrorCode::FORBIDDEN)
             }
             // A call in progress outlasts an outage of the database.
