@@ -7,7 +7,7 @@ import { t } from "../lib/texts.js";
 import { textField } from "./fields.js";
 import { form } from "./form.js";
 import { refresh } from "./loader.js";
-import { button, inEnglish, notice } from "./parts.js";
+import { button } from "./parts.js";
 import { toast } from "./toast.js";
 
 /** @import { Child } from "../lib/dom.js" */
@@ -22,7 +22,7 @@ import { toast } from "./toast.js";
  * @property {string} [done] The confirmation on the users' site, in place of the server's English message.
  * @property {boolean} [isDestructive]
  * @property {string} [typeToConfirm] A name that the user must type, for actions that delete data permanently.
- * @property {(value: Values) => Promise<{message: string, warnings?: string[]} | string | (() => void)>} run
+ * @property {(value: Values) => Promise<{message: string} | string | (() => void)>} run
  *   Returns the confirmation to show, or a function that is called once the dialog is closed.
  */
 
@@ -53,10 +53,6 @@ export function ask({ title, description, fields, submit, done, isDestructive, t
       dialog.close();
       if (typeof outcome === "function") return outcome();
       const message = typeof outcome === "string" ? outcome : (SITE && done) || outcome.message;
-      if (typeof outcome !== "string" && outcome.warnings?.length) {
-        const warnings = outcome.warnings.map((warning) => notice("warning", messageOf(warning)));
-        return show(title, h("p", {}, message), inEnglish(warnings));
-      }
       toast(message);
       refresh();
     },

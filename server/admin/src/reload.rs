@@ -1,6 +1,6 @@
 //! Configuration reload, for both `meerkatctl server reload` and SIGHUP.
 
-use meerkat_config::{Applies, Change, Config, ConfigErrors};
+use meerkat_config::{Applies, Change, ConfigErrors};
 use meerkat_installation::config_file;
 
 use super::Admin;
@@ -18,29 +18,10 @@ impl Admin {
             return Ok(ReloadResult::default());
         };
         self.node.renewals.configuration.record(reloaded.is_err());
-        let (mut result, loaded) = reloaded?;
-        result.warnings = Box::pin(self.warn_of_unsafe_combinations(loaded)).await;
-        Ok(result)
+        reloaded
     }
 
-    /// Includes the combinations of keys that need a restart, because the operator is present now.
-    async fn warn_of_unsafe_combinations(&self, loaded: Box<Config>) -> Vec<String> {
-        let current = self.node.unsafe_combinations().await;
-        let mut warnings = Vec::new();
-        for combination in &current {
-            combination.log();
-            warnings.push(combination.to_string());
-        }
-        let later = self.node.unsafe_combinations_with(*loaded).await;
-        for combination in later.iter().filter(|it| !current.contains(it)) {
-            tracing::warn!("unsafe combination after a restart: {combination}");
-            warnings.push(format!("after a restart, {combination}"));
-        }
-        warnings
-    }
-
-    /// Also returns the configuration as it was loaded.
-    fn reload_now(&self) -> Result<(ReloadResult, Box<Config>), ConfigErrors> {
+    fn reload_now(&self) -> Result<ReloadResult, ConfigErrors> {
         let environment = meerkat_config::environment();
         let file = meerkat_config::config_file(
             self.config_option.as_deref(),
@@ -64,7 +45,7 @@ impl Admin {
             new: Some(format!("\"{}\"", new.general.log_level)),
             applies: Applies::Now,
         };
-        let (mut changes, refused) = self.node.reload(new.clone());
+        let (mut changes, refused) = self.node.reload(new);
         // A reload resets a log level that was set with `setLoglevel`.
         if set_back.old != set_back.new && changes.iter().all(|change| change.key != set_back.key) {
             changes.insert(0, set_back);
@@ -94,6 +75,6 @@ impl Admin {
             need_restart = reloaded.need_restart.len(),
             "the configuration was reloaded"
         );
-        Ok((reloaded, Box::new(new)))
+        Ok(reloaded)
     }
 }

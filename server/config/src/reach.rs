@@ -2,7 +2,7 @@
 
 use xmpp_core::BareJid;
 
-use crate::words;
+use crate::{Config, words};
 
 settings! {
     /// The entities with which accounts may exchange stanzas.
@@ -27,11 +27,23 @@ settings! {
 }
 
 words! {
-    /// A limit on the entities with which an account exchanges stanzas.
+    /// A limit on the entities with which an account exchanges stanzas, from the widest to the
+    /// strictest.
     pub enum ReachLevel {
         All = "all",
         Server = "server",
         Domain = "domain",
         Contacts = "contacts",
+    }
+}
+
+impl Config {
+    /// Returns the strictest level that the configuration gives a domain.
+    pub fn reach_level(&self, domain: &str) -> ReachLevel {
+        let general = self.modules.reach.level;
+        let own = self.domain.iter().find(|own| own.name.as_str() == domain);
+        let own = own.and_then(|own| own.modules.reach.level);
+        own.filter(|own| *own as u8 > general as u8)
+            .unwrap_or(general)
     }
 }

@@ -36,7 +36,6 @@ mod settings;
 mod spam;
 mod tracing;
 mod turn;
-mod unsafe_combinations;
 mod upload_total;
 mod waiting;
 mod webhooks;
@@ -227,7 +226,6 @@ async fn diagnose(subject: &Subject<'_>) -> Vec<Finding> {
         admins,
         webhooks,
         filter,
-        combinations,
         backups,
     ) = tokio::join!(
         dns::diagnose(config),
@@ -240,14 +238,12 @@ async fn diagnose(subject: &Subject<'_>) -> Vec<Finding> {
         Box::pin(administrator::diagnose(config, *node)),
         Box::pin(webhooks::diagnose(config, *node)),
         Box::pin(filter::diagnose(&config.modules.filter, *node)),
-        Box::pin(unsafe_combinations::diagnose(subject)),
         Box::pin(backup::diagnose(config, data_dir, *node))
     );
     let now = SystemTime::now()
         .duration_since(UNIX_EPOCH)
         .unwrap_or_default();
     let mut findings = credentials::diagnose(config);
-    findings.extend(combinations);
     findings.extend(names);
     findings.extend(tls::diagnose_certificates(
         &config.tls,

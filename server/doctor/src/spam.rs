@@ -10,10 +10,8 @@ pub(super) async fn diagnose(node: &Node) -> Vec<Finding> {
     // The `store` check reports a failed read. The node's copy then still applies.
     let _ = node.spam.lists.mirror.load().await;
     let lists = &node.spam.lists.snapshot().lists;
-    // The check of unsafe combinations reports an empty file.
     lists
         .iter()
-        .filter(|it| !it.is_empty_file())
         .map(|it| finding(it, node.router.now()))
         .collect()
 }

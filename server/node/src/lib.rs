@@ -26,6 +26,7 @@ mod monitoring;
 mod overload;
 mod ports;
 pub mod preflight;
+pub mod registration_check;
 pub mod renewals;
 mod service;
 mod session_handover;
@@ -35,7 +36,6 @@ mod start_error;
 mod token_key;
 mod turn;
 mod unclustered;
-pub mod unsafe_combinations;
 mod wiring;
 
 use std::path::{Path, PathBuf};

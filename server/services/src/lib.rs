@@ -27,6 +27,5 @@ pub mod self_service;
 pub mod size_limited_lru;
 pub mod spam;
 pub mod turn;
-pub mod unsafe_combinations;
 pub mod uploads;
 pub mod xmpp_uri;

@@ -6,7 +6,7 @@ use std::path::Path;
 use meerkat_config::{Change, Config};
 use meerkat_convert::Note;
 use meerkat_installation::config_warnings;
-use meerkat_node::unsafe_combinations;
+use meerkat_node::registration_check;
 
 /// Prints the changed settings on a terminal. Otherwise prints every key as TOML, with the warnings
 /// and the verdict as comments. Warnings do not affect the exit code, because the check may run as
@@ -31,16 +31,14 @@ pub fn report(
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()?;
-    let (combinations, unread) =
-        runtime.block_on(unsafe_combinations::without_node(config, data_dir));
+    let (restrictions, unread) = runtime.block_on(registration_check::warnings(config, data_dir));
     // A name lookup that has timed out must not delay the exit.
     runtime.shutdown_background();
-    warnings.extend(combinations.iter().map(ToString::to_string));
+    warnings.extend(restrictions);
     // This is no warning, because the database is often out of reach where the check runs.
     let unread = unread.map(|error| {
         format!(
-            "note: groups and added domains were not checked for unsafe combinations ({}); \
-             `meerkatctl doctor` checks them",
+            "note: groups and added domains were not checked ({}); a group can restrict open registration",
             error.reason()
         )
     });

@@ -240,9 +240,6 @@ async fn serve(
         _ = terminate.recv() => return Ok(ExitReason::Stopped),
         _ = interrupt.recv() => return Ok(ExitReason::Stopped),
     };
-    for combination in node.unsafe_combinations().await {
-        combination.log();
-    }
     let socket = ControlSocket::bind(&data_dir.join(SOCKET_NAME))?;
     node.enforce_memory_budget();
     let admin_ports = node.bind_admin_ports()?;

@@ -132,6 +132,10 @@ impl RegisterAccount for Register {
                 return Err(StanzaError::forbidden()
                     .with_text("registration from your network needs an invitation"));
             }
+            if !is_invited && self.groups.needs_invitation(registrant.domain) {
+                return Err(StanzaError::forbidden()
+                    .with_text("registration at this domain needs an invitation"));
+            }
             let has_captcha = settings.captcha && !is_invited;
             if !registrant.is_set {
                 return Ok(Some(if has_captcha {

@@ -161,6 +161,12 @@ impl Groups {
         self.mirror.get().get(domain).cloned()
     }
 
+    /// See [`DomainGroups::needs_invitation`].
+    pub fn needs_invitation(&self, domain: &str) -> bool {
+        let all = self.cached(domain).unwrap_or_default();
+        all.needs_invitation(&self.config.load(), domain)
+    }
+
     /// Reads a domain's groups from the store.
     pub async fn read(&self, domain: &str) -> Result<DomainGroups, StoreError> {
         Ok(GROUPS.read(&*self.store, domain).await?.unwrap_or_default())

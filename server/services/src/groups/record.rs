@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use meerkat_config::ReachLevel;
+use meerkat_config::{Config, ReachLevel};
 use meerkat_storage::{AccountNumber, Store, StoreError};
 use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
@@ -142,6 +142,24 @@ impl DomainGroups {
             let mut former = group.formerly.iter();
             (*present == name && group.id == id) || former.any(|it| it.0 == name && it.1 == id)
         })
+    }
+
+    /// Returns whether open registration would let a stranger into an isolated tenant, or a limited
+    /// user out of its group. An empty group counts, because its last member can delete itself.
+    pub fn needs_invitation(&self, config: &Config, domain: &str) -> bool {
+        let strictest = |everyone: bool| {
+            let groups = self.groups.values().filter(|it| it.everyone == everyone);
+            let levels = groups.filter_map(|it| it.reach);
+            levels
+                .chain([config.reach_level(domain)])
+                .map(|it| it as u8)
+                .max()
+        };
+        let mut others = config.general.hosts.iter().map(|host| host.as_str());
+        let is_tenant = strictest(true) >= Some(ReachLevel::Domain as u8)
+            && others.any(|it| it != domain && it != "localhost" && !config.allows_anonymous(it));
+        config.modules.register.networks.is_empty()
+            && (is_tenant || strictest(false) > strictest(true))
     }
 
     /// Returns the rooms of the groups.

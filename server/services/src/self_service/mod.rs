@@ -96,6 +96,13 @@ impl SelfService {
         })
     }
 
+    /// Returns whether a visitor can register at a domain without an invitation.
+    pub fn has_open_registration(&self, domain: &str) -> bool {
+        let config = self.config.load();
+        let register = &config.modules.register;
+        register.enabled && register.open && !self.groups.needs_invitation(domain)
+    }
+
     /// Returns what an account's user may do. Passwords and deletions follow the rules of In-Band
     /// Registration (XEP-0077), except that a sign-in at the provider may delete its account.
     pub fn allowed(&self, jid: &BareJid) -> Result<AllowedActions, SelfServiceError> {

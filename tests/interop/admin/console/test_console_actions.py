@@ -165,17 +165,6 @@ def test_domain_is_added_disabled_and_deleted(site, console):
     assert [entry for entry in site.call("domain/list") if entry["domain"] == domain and entry["state"] != "removing"] == []
 
 
-def test_an_unsafe_combination_is_shown(start_server, name_server, browser):
-    auth = {"directory": "jwt", "jwt": {"secret": "the secret of all domains"}}
-    browser.sign_in(start_server({"general": {"name_servers": [name_server.address]}, "auth": auth}))
-    browser.visit("domains")
-    browser.click("Add domain")
-    browser.fill({"Domain": "tenant.example"})
-    browser.click("Add domain")
-    browser.sees("A JWT with a bare name logs in to every domain that has the same key (tenant.example)")
-    browser.click("Done")
-
-
 def test_token_is_created_audited_and_revoked(site, console):
     name = unique("billing")
     console.visit("tokens")

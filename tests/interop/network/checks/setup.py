@@ -135,7 +135,6 @@ async def setup_continues_after_a_timeout_and_invites_the_administrator():
     (group,) = json.loads(await machine.ctl("--json group list --domain DOMAIN"))["data"]["group"]["list"]
     assert (group["everyone"], group["invited"], group["size"]) == (False, True, 1)
     assert "Warning" not in await machine.ctl("server reload")
-    assert "unsafe combination" not in (machine.folder / "meerkat.log").read_text()
 
 
 @long

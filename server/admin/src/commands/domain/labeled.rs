@@ -14,7 +14,6 @@ use tokio::time::Instant;
 use super::{DomainArg, StoredChange};
 use crate::commands::domain;
 use crate::commands::shared::text::one_line;
-use crate::commands::shared::warnings::write_warnings;
 use crate::{Admin, Code, ItemSender, Refusal, Subject};
 
 const MAX_HOST_TYPE_BYTES: usize = 250;
@@ -63,7 +62,7 @@ pub(crate) struct LabeledDomain {
     status: DomainStatus,
     #[serde(rename = "type")]
     origin: DomainOrigin,
-    /// The unsafe combinations that the change has created.
+    /// Always omitted; only earlier releases return it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     warnings: Vec<String>,
 }
@@ -97,8 +96,7 @@ impl fmt::Display for LabeledDomain {
             DomainStatus::Deleted => "removed",
         };
         let host_type = one_line(&self.host_type);
-        write!(f, "{}  {status}, host type {host_type}", self.domain)?;
-        write_warnings(f, &self.warnings)
+        write!(f, "{}  {status}, host type {host_type}", self.domain)
     }
 }
 
@@ -120,10 +118,7 @@ impl LabeledDomain {
     }
 
     fn changed(StoredChange { result, stored }: StoredChange) -> LabeledDomain {
-        LabeledDomain {
-            warnings: result.warnings,
-            ..LabeledDomain::new(&result.domain, Some(&stored))
-        }
+        LabeledDomain::new(&result.domain, Some(&stored))
     }
 }
 

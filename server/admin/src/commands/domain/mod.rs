@@ -21,7 +21,6 @@ use xmpp_core::date::format_utc;
 use self::labeled::{DomainAndHostType, DomainOption, HostTypeOption};
 use self::password::SetDomainPassword;
 use super::shared::text::{counted, display_fields};
-use super::shared::warnings::WarningWatch;
 use crate::rule::Effect::Change;
 use crate::rule::Rule;
 use crate::rule::Target::{Recorded, Scope};
@@ -162,12 +161,12 @@ pub(super) struct DomainChange {
     #[cfg_attr(feature = "schemas", schemars(with = "String"))]
     state: DomainState,
     message: String,
-    /// The unsafe combinations that the change has created.
+    /// Always omitted; only earlier releases return it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     warnings: Vec<String>,
 }
 
-display_fields!(DomainChange: message; warnings);
+display_fields!(DomainChange: message);
 
 /// A change to a domain, with the record that was written.
 pub(super) struct StoredChange {
@@ -394,7 +393,6 @@ async fn store(
 ) -> Result<StoredChange, Refusal> {
     let capabilities = node.router.capabilities();
     capabilities.require(Capability::DynamicDomains).await?;
-    let watch = WarningWatch::start(node, name).await;
     stored.changed = node.router.now();
     DOMAINS.replace(&node.router, name, Some(&stored)).await?;
     let mut message = format!("The domain {name} {outcome}");
@@ -410,7 +408,7 @@ async fn store(
         domain: name.to_owned(),
         state: stored.state,
         message,
-        warnings: watch.finish().await,
+        warnings: Vec::new(),
     };
     Ok(StoredChange { result, stored })
 }

@@ -19,7 +19,6 @@ use self::lifted::LiftedReach;
 use self::room::{find_or_create_room, rename_room};
 use super::shared::args;
 use super::shared::text::{attributes, counted, display_fields, field, flag, row};
-use super::shared::warnings::WarningWatch;
 use crate::rule::Effect::{Change, Read};
 use crate::rule::Rule;
 use crate::rule::Target::{Account, Recorded, Scope};
@@ -232,7 +231,7 @@ struct GroupChange {
     /// The reach levels that the change has ended. Omitted if there are none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     lifted_limits: Vec<LiftedReach>,
-    /// The unsafe combinations that the change has created.
+    /// Always omitted; only earlier releases return it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     warnings: Vec<String>,
 }
@@ -251,7 +250,7 @@ impl GroupChange {
     }
 }
 
-display_fields!(GroupChange: message; warnings);
+display_fields!(GroupChange: message);
 
 impl fmt::Display for GroupEntry {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -282,23 +281,15 @@ impl fmt::Display for GroupDetails {
 impl GroupCommand {
     pub(super) fn dispatch<'a, D: Dispatcher>(self, to: D) -> D::Return<'a> {
         match self {
-            Self::Create(arguments) => to.single(|admin| {
-                with_warnings(admin, arguments.domain.clone(), create(admin, arguments))
-            }),
-            Self::Delete(group) => {
-                to.single(|admin| with_warnings(admin, group.domain.clone(), delete(admin, group)))
-            }
+            Self::Create(arguments) => to.single(|admin| create(admin, arguments)),
+            Self::Delete(group) => to.single(|admin| delete(admin, group)),
             Self::Rename(arguments) => to.single(|admin| rename(admin, arguments)),
             Self::List { domain } => to.list(|admin, items| list(admin, domain, items)),
             Self::Details(group) => to.single(|admin| details(admin, group)),
             Self::AddMember(arguments) => to.single(|admin| members::add(admin, arguments)),
             Self::RemoveMember(arguments) => to.single(|admin| members::remove(admin, arguments)),
-            Self::SetRoom(arguments) => to.single(|admin| {
-                with_warnings(admin, arguments.domain.clone(), set_room(admin, arguments))
-            }),
-            Self::SetReach(arguments) => to.single(|admin| {
-                with_warnings(admin, arguments.domain.clone(), set_reach(admin, arguments))
-            }),
+            Self::SetRoom(arguments) => to.single(|admin| set_room(admin, arguments)),
+            Self::SetReach(arguments) => to.single(|admin| set_reach(admin, arguments)),
             Self::Sync(arguments) => to.single(|admin| sync::sync(admin, arguments)),
         }
     }
@@ -318,19 +309,6 @@ impl From<GroupError> for Refusal {
         };
         Refusal::new(code, error.to_string())
     }
-}
-
-/// Runs a change that can create an unsafe combination.
-async fn with_warnings(
-    admin: &Admin,
-    domain: String,
-    change: impl Future<Output = Result<GroupChange, Refusal>>,
-) -> Result<GroupChange, Refusal> {
-    let domain = args::served_domain(admin, &domain)?;
-    let watch = WarningWatch::start(&admin.node, &domain).await;
-    let mut change = change.await?;
-    change.warnings = watch.finish().await;
-    Ok(change)
 }
 
 async fn create(admin: &Admin, arguments: CreateGroup) -> Result<GroupChange, Refusal> {

@@ -4,7 +4,6 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use crate::commands::shared::warnings::write_warnings;
 use crate::{Admin, CheckResult, Code, Refusal};
 
 /// The result of a reload.
@@ -18,7 +17,7 @@ pub struct ReloadResult {
     pub need_restart: Vec<ChangedSetting>,
     /// One error message per change that could not be applied. The previous values stay in use.
     pub refused: Vec<String>,
-    /// The unsafe combinations that are in effect, or will be after a restart.
+    /// Always omitted; only earlier releases return it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
 }
@@ -51,8 +50,7 @@ impl fmt::Display for ReloadResult {
         if lines.is_empty() {
             lines.push("The configuration was reloaded; nothing has changed".to_owned());
         }
-        f.write_str(&lines.join("\n"))?;
-        write_warnings(f, &self.warnings)
+        f.write_str(&lines.join("\n"))
     }
 }
 

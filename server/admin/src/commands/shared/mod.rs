@@ -12,4 +12,3 @@ pub(super) mod outgoing;
 pub(super) mod page;
 pub(super) mod room_management;
 pub(super) mod text;
-pub(super) mod warnings;

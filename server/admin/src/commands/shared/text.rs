@@ -7,18 +7,15 @@ use std::fmt;
 ///
 /// `display_fields!(Room: jid, private, users as "occupants", state as "")` prints
 /// `hall@example.com  private, occupants 2, open`. A field may be followed by method calls. The
-/// fields are named, so that a new one does not change the text that scripts parse. A list after a
-/// semicolon, as in `display_fields!(Change: message; warnings)`, adds a line for each warning.
+/// fields are named, so that a new one does not change the text that scripts parse.
 macro_rules! display_fields {
-    ($result:ty: $first:ident $(, $field:ident $(.$method:ident($($argument:expr),*))* $(as $label:literal)?)* $(,)? $(; $warnings:ident)?) => {
+    ($result:ty: $first:ident $(, $field:ident $(.$method:ident($($argument:expr),*))* $(as $label:literal)?)* $(,)?) => {
         impl std::fmt::Display for $result {
             fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
                 $crate::commands::shared::text::write_fields(f, &self.$first, &[$((
                     [$($label,)? stringify!($field)][0],
                     &self.$field$(.$method($($argument),*))*,
-                )),*])?;
-                $($crate::commands::shared::warnings::write_warnings(f, &self.$warnings)?;)?
-                Ok(())
+                )),*])
             }
         }
     };

@@ -30,9 +30,9 @@ async fn index(visit: Visit, RawQuery(query): RawQuery) -> Response {
         let target = format!("{}/{query}", web_client_page(config));
         return Redirect::temporary(&target).into_response();
     }
-    let register = &config.modules.register;
+    let is_open = visit.site.c2s.self_service.has_open_registration(domain);
     let joining = match config.auth_backend(domain) {
-        AuthBackend::Internal if register.enabled && register.open => "joinOpen",
+        AuthBackend::Internal if is_open => "joinOpen",
         AuthBackend::Internal => "joinInvited",
         AuthBackend::Oidc => "joinProvider",
         _ => "joinExternal",

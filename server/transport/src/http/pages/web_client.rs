@@ -92,7 +92,7 @@ async fn settings(visit: Visit) -> Response {
         "bosh": on.bosh.enabled.then_some(bosh::PATH),
         "guests": config.allows_anonymous(domain),
         "singleSignOn": config.auth_backend(domain) == AuthBackend::Oidc,
-        "registration": on.register.enabled && on.register.open,
+        "registration": site.c2s.self_service.has_open_registration(domain),
         "rooms": config.service_domain(HostedService::Muc, domain),
         "accountPage": config.has_account_page(),
         "push": on.push.enabled,
