@@ -124,8 +124,8 @@ settings! {
         /// "^[a-z0-9.]{3,}$". A name must not match one that begins with "!", such as "!admin".
         /// Names are in lower case.
         now name_patterns: NamePatterns = NamePatterns::default();
-        /// The time for which the name of a deleted account is reserved in the same way. Only a
-        /// hash of the name is stored.
+        /// The time for which the name of a deleted account is reserved in the same way, on a domain
+        /// without federation. With federation, it stays reserved. Only a hash of the name is stored.
         now keep_deleted_days: u32 = 0, in 0..=36_500;
         /// The minimum number of characters of a password that a user chooses. It does not apply
         /// to passwords that an operator sets.

@@ -4,7 +4,7 @@ use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
 use std::str::FromStr;
 
-use crate::{Domain, HostPort, Limit, Tables, words};
+use crate::{Config, Domain, HostPort, Limit, ReachLevel, Tables, words};
 
 settings! {
     /// Federation with other XMPP servers (s2s). See docs/configure/federation.md.
@@ -196,6 +196,28 @@ impl DomainPattern {
             DomainPattern::Exact(name) => name.as_str() == domain,
             DomainPattern::Subdomains(name) => name.is_ancestor_of(domain),
         }
+    }
+}
+
+impl Config {
+    /// Returns whether the server can have streams with any other.
+    pub fn has_federation(&self) -> bool {
+        let admits = |policy| policy != Policy::Refuse;
+        let mut exceptions = self.s2s.remote.iter().filter_map(|it| it.policy);
+        !self.listen.s2s.is_empty() && (admits(self.s2s.policy) || exceptions.any(admits))
+    }
+
+    /// Returns whether other servers can know the accounts of a served domain.
+    pub fn federates(&self, domain: &str) -> bool {
+        let has_exceptions = || {
+            let own = self.domain.iter().find(|own| own.name.as_str() == domain);
+            !self.modules.reach.except.is_empty()
+                || own.is_some_and(|own| own.modules.reach.except.is_some())
+        };
+        domain != "localhost"
+            && !domain.ends_with(".localhost")
+            && self.has_federation()
+            && (self.reach_level(domain) == ReachLevel::All || has_exceptions())
     }
 }
 

@@ -1,4 +1,4 @@
-//! Names that a user cannot choose: those of administrators, reserved ones, those of recently
+//! Names that a user cannot choose: those of administrators, reserved ones, those of
 //! deleted accounts, and those that the configured patterns exclude. An operator can still assign
 //! them.
 //!
@@ -15,6 +15,9 @@ use xmpp_core::{BareJid, StanzaError};
 
 static TOMBSTONES: Table<Millis> =
     Table::new("names", "deleted name").requires(Capability::DeletedNames);
+/// The deleted names that other servers may know. These cannot tell the next holder from the former
+/// one, so the names never expire. See [`shard`].
+static FEDERATED: Table<()> = Table::new("names", "federated name");
 /// The time in a tombstone that never expires. A provider's user keeps the name after the account
 /// is deleted, and the provider can give it to another user at any time.
 const PERMANENT: Millis = Millis::MAX;
@@ -31,11 +34,16 @@ pub(crate) async fn is_withheld(
     if config.general.admins.contains(jid) || is_listed {
         return Ok(true);
     }
-    if settings.keep_deleted_days == 0 && !has_provider {
+    let (table, key) = shard(&FEDERATED, jid);
+    if table.read(router.store(), &key).await?.is_some() {
+        return Ok(true);
+    }
+    let federates = config.federates(jid.domain());
+    if settings.keep_deleted_days == 0 && !has_provider && !federates {
         return Ok(false);
     }
-    let deleted = TOMBSTONES.read(router.store(), &key_of(jid)).await?;
-    Ok(deleted.is_some_and(|deleted| is_kept(deleted, config, router.now())))
+    let deleted = TOMBSTONES.read(router.store(), &key).await?;
+    Ok(deleted.is_some_and(|deleted| federates || is_kept(deleted, config, router.now())))
 }
 
 /// Checks a name that a user has chosen against `modules.register.name_patterns`. Unlike a withheld
@@ -58,7 +66,15 @@ pub(super) async fn keep_deleted(
     let store = router.store();
     let is_permanent = config.uses_single_sign_on(jid);
     let is_wanted = is_permanent || config.modules.register.keep_deleted_days > 0;
-    if !is_wanted || store.account(jid).await?.is_none() {
+    let federates = config.federates(jid.domain());
+    if !(is_wanted || federates) || store.account(jid).await?.is_none() {
+        return Ok(());
+    }
+    if federates {
+        let (table, key) = shard(&FEDERATED, jid);
+        table.replace(router, &key, Some(&())).await?;
+    }
+    if !is_wanted {
         return Ok(());
     }
     let capabilities = router.capabilities();
@@ -87,6 +103,10 @@ pub async fn remove_expired_tombstones(
     config: &Config,
     now: Millis,
 ) -> Result<(), StoreError> {
+    // A hash does not show its domain, and may be all that reserves a federated name.
+    if (config.general.hosts.iter()).any(|host| config.federates(host.as_str())) {
+        return Ok(());
+    }
     for (key, deleted) in TOMBSTONES.read_all(router.store()).await? {
         if !is_kept(deleted, config, now) {
             // The name may have been deleted again since the read.
@@ -100,6 +120,13 @@ pub async fn remove_expired_tombstones(
 fn is_kept(deleted: Millis, config: &Config, now: Millis) -> bool {
     let days = Millis::from(config.modules.register.keep_deleted_days);
     deleted == PERMANENT || now.saturating_sub(deleted) < days * DAY
+}
+
+/// Returns the partition and the key for a name. A write measures its whole partition, so one for
+/// all names would become slow, and then full.
+pub(super) fn shard<T>(table: &Table<T>, jid: &BareJid) -> (Table<T>, String) {
+    let key = key_of(jid);
+    (table.partition(&key[..2]), key)
 }
 
 fn key_of(jid: &BareJid) -> String {
