@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use crate::{Domain, Limit, Tables, words};
+use crate::{Config, Domain, Limit, Tables, words};
 
 settings! {
     /// The defense against spam from other servers and from new accounts.
@@ -15,12 +15,27 @@ settings! {
         now first_contacts_per_hour: Limit = Limit::None, in 1..=10_000;
         /// The maximum number of strangers, on any server, that a self-registered account may
         /// approach per day while it is new, or "none". The administrators get a report about an
-        /// account that exceeds it.
-        now new_account_contacts_per_day: Limit = Limit::None, in 1..=1_000;
+        /// account that exceeds it. Default: 20 where anyone can register and the domain federates,
+        /// otherwise "none".
+        now new_account_contacts_per_day: Option<Limit> = None, in 1..=1_000, like "20";
         /// The number of days for which a self-registered account is new.
         now new_account_days: u32 = 7, in 1..=365;
         /// The block lists, each from a PubSub node or a file.
         now list: Tables<SpamList> = Tables::default();
+    }
+}
+
+impl Config {
+    /// Returns the number of strangers that a new account of this domain may approach per day.
+    pub fn new_account_limit(&self, domain: &str) -> Option<u64> {
+        let register = &self.modules.register;
+        match self.modules.spam.new_account_contacts_per_day {
+            Some(limit) => limit.at_most(),
+            None => {
+                let is_open = register.enabled && register.open && register.networks.is_empty();
+                (is_open && self.federates(domain)).then_some(20)
+            }
+        }
     }
 }
 

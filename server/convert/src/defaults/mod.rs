@@ -123,6 +123,16 @@ pub const DEFAULTS: &[MeerkatDefault] = &[
         decisions: [Converted; 3],
     },
     MeerkatDefault {
+        description: "Limits the first contacts of accounts from open registration",
+        keys: "modules.spam.new_account_contacts_per_day",
+        decisions: [Converted; 3],
+    },
+    MeerkatDefault {
+        description: "Reserves deleted names, and keeps open registration out of groups and tenants",
+        keys: "",
+        decisions: [Noted(notes::open_registration); 3],
+    },
+    MeerkatDefault {
         description: "Records each device's last login",
         keys: "modules.devices.forget_days modules.devices.per_account",
         decisions: [Noted(notes::device_list); 3],
@@ -308,6 +318,10 @@ pub fn write_old_behavior(format: Format, draft: &mut Draft) {
         }
     }
     close_account_page(draft);
+    let is_open = draft.is_enabled("register") && draft.get("modules.register.networks").is_none();
+    if is_open && draft.is_federated() {
+        draft.set("modules.spam.new_account_contacts_per_day", "none");
+    }
 }
 
 /// Reports the defaults that stay in effect. `result` is the validated draft.

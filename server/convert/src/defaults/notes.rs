@@ -114,6 +114,17 @@ pub(super) fn archived_markers(result: &Config, draft: &mut Draft) {
     }
 }
 
+pub(super) fn open_registration(result: &Config, draft: &mut Draft) {
+    if result.modules.register.enabled {
+        draft.note_setting(
+            "modules.register",
+            Label::Stricter,
+            "users cannot register a deleted name on a domain that federates, and need an \
+             invitation to join a group of everyone or an isolated domain",
+        );
+    }
+}
+
 pub(super) fn federation_security(_: &Config, draft: &mut Draft) {
     if draft.is_federated() {
         draft.note_setting(

@@ -12,7 +12,7 @@ use std::sync::Arc;
 use ahash::HashMap;
 use arc_swap::ArcSwap;
 use meerkat_base::time::Millis;
-use meerkat_config::{Config, Limit};
+use meerkat_config::Config;
 use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::account_cache::reports::Report;
 use meerkat_router::boundary::Boundary;
@@ -124,10 +124,7 @@ impl NewAccounts {
 
     /// Returns the limit, unless it is off or this node knows that the account is not new.
     fn limit_for(&self, account: &AccountInfo) -> Option<u64> {
-        let Limit::AtMost(limit) = self.live.load().modules.spam.new_account_contacts_per_day
-        else {
-            return None;
-        };
+        let limit = self.live.load().new_account_limit(account.jid.domain())?;
         let (word, bit) = position(account.number);
         let is_established = (self.established.read().get(&word)).is_some_and(|it| it & bit != 0);
         (!is_established && !account.is_guest()).then_some(limit)
