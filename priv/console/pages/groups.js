@@ -10,7 +10,7 @@ import { SITE } from "../lib/site.js";
 import { plural, t } from "../lib/texts.js";
 import { accountPicker } from "../ui/account-picker.js";
 import { ask } from "../ui/dialog.js";
-import { filter, selectField, textField } from "../ui/fields.js";
+import { checkbox, filter, selectField, textField } from "../ui/fields.js";
 import { accountLink } from "../ui/links.js";
 import { emptyState, loader } from "../ui/loader.js";
 import { badge, button, card, collapsed, facts, muted, pageHeader, twoLines, withAvatar } from "../ui/parts.js";
@@ -140,9 +140,12 @@ function roomLink({ room, roomDestroyed }) {
 }
 
 /** @param {string | null} room */
-function roomField(room) {
-  const hint = t("A name without spaces, such as family. A missing room is created.");
-  return textField("room", t("Room"), { value: room ?? "", isOptional: true, hint });
+function roomFields(room) {
+  const hint = t("A name without spaces, such as family. The room is created.");
+  return [
+    textField("room", t("Room"), { value: room ?? "", isOptional: true, hint }),
+    !SITE && checkbox("takeOver", t("Use it even if it exists"), { hint: t("The members can then read its whole history.") }),
+  ];
 }
 
 /**
@@ -164,7 +167,7 @@ function create(domain) {
     fields: [
       textField("name", t("Name"), { hint: t("Apps show it in the contact list."), attributes: { autocapitalize: "words" } }),
       selectField("members", t("Members"), memberships()),
-      roomField(null),
+      ...roomFields(null),
       reachField(),
       collapsed(t("More options"),
         selectField("contacts", t("Contacts"), [["mutual", t("Members get each other")], ["none", t("Adds no contacts")]])),
@@ -179,6 +182,7 @@ function create(domain) {
       reach: value("reach"),
       noContacts: value("contacts") === "none",
       room: await roomJid(value("room"), domain),
+      takeOverRoom: Boolean(value("takeOver")),
     }),
   });
 }
@@ -203,10 +207,15 @@ function changeRoom({ domain, name, room }) {
   ask({
     title: t("Change room"),
     description: t("The members lose the membership that the group gave them in its earlier room."),
-    fields: roomField(room),
+    fields: roomFields(room),
     submit: t("Save room"),
     done: t("The group was changed"),
-    run: async (value) => call("group/setRoom", { domain, name, room: await roomJid(value("room"), domain) }),
+    run: async (value) => call("group/setRoom", {
+      domain,
+      name,
+      room: await roomJid(value("room"), domain),
+      takeOverRoom: Boolean(value("takeOver")),
+    }),
   });
 }
 

@@ -103,6 +103,7 @@ fn create_first_group(
         no_contacts: false,
         reach: None,
         room: (config.is_enabled(HostedService::Muc)).then(|| format!("everyone@{service}")),
+        take_over_room: false,
     };
     server.request::<IgnoredAny>(&AdminCommand::Group(GroupCommand::Create(create)))?;
     console.print_line(&format!(

@@ -103,9 +103,13 @@ pub struct CreateGroup {
     #[arg(long, conflicts_with = "shown_to")]
     #[serde(default)]
     pub no_contacts: bool,
-    /// A MUC room that the members join. If it does not exist, a private room is created
+    /// A new private MUC room, which the members join
     #[arg(long, value_name = "JID")]
     pub room: Option<String>,
+    /// Accept a room that exists. The members can then read its whole history
+    #[arg(long, requires = "room")]
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub take_over_room: bool,
     /// Limit whom the members can reach. Default: all
     #[arg(long, value_name = "LEVEL", value_parser = PossibleValuesParser::new(ReachLevel::WORDS))]
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -164,9 +168,13 @@ pub struct SetGroupRoom {
     /// The group's name
     #[arg(long)]
     name: String,
-    /// A MUC room that the members join. If it does not exist, a private room is created. Default: no room
+    /// A new private MUC room, which the members join. Default: no room
     #[arg(long, value_name = "JID")]
     room: Option<String>,
+    /// Accept a room that exists. The members can then read its whole history
+    #[arg(long, requires = "room")]
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    take_over_room: bool,
 }
 
 /// Arguments of `setReach`.
@@ -345,7 +353,9 @@ async fn create(admin: &Admin, arguments: CreateGroup) -> Result<GroupChange, Re
     if let Some(room) = &arguments.room {
         // An invalid group must leave no room behind.
         groups.check_new(&domain, &name, &group).await?;
-        let (room, description) = find_or_create_room(admin, room, &domain, &name).await?;
+        let found =
+            find_or_create_room(admin, room, &domain, &name, arguments.take_over_room, None);
+        let (room, description) = found.await?;
         message += &format!(", with {description}");
         group.room = Some(room);
     }
@@ -360,11 +370,14 @@ async fn set_room(admin: &Admin, arguments: SetGroupRoom) -> Result<GroupChange,
     let domain = args::served_domain(admin, &arguments.domain)?;
     let (groups, name) = (&admin.node.groups, arguments.name);
     // A wrong name must leave no room behind.
-    if !groups.read(&domain).await?.groups.contains_key(&name) {
+    let Some(group) = groups.read(&domain).await?.groups.remove(&name) else {
         return Err(GroupError::Missing(name).into());
-    }
+    };
+    let (takes_over, own) = (arguments.take_over_room, group.room.as_ref());
     let (room, description) = match &arguments.room {
-        Some(room) => Some(find_or_create_room(admin, room, &domain, &name).await?),
+        Some(room) => {
+            Some(find_or_create_room(admin, room, &domain, &name, takes_over, own).await?)
+        }
         None => None,
     }
     .unzip();

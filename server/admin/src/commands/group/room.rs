@@ -11,12 +11,14 @@ use crate::commands::shared::args;
 use crate::commands::shared::text::{attributes, counted, field, flag};
 use crate::{Admin, Code, Refusal};
 
-/// Also returns the words for the room in the command's result.
+/// `own` is the group's present room. Also returns the words for the room in the command's result.
 pub(super) async fn find_or_create_room(
     admin: &Admin,
     room: &str,
     domain: &str,
     title: &str,
+    takes_over: bool,
+    own: Option<&GroupRoom>,
 ) -> Result<(GroupRoom, String), Refusal> {
     let (node, config) = (&admin.node, admin.node.config());
     let service = config.service_domain(HostedService::Muc, domain);
@@ -31,6 +33,10 @@ pub(super) async fn find_or_create_room(
     let room = Target { admin, jid };
     let mut settings = vec![("persistentroom", "1")];
     let description = if let Some(stored) = StoredRoom::read(room.store(), &room.jid).await? {
+        let is_own = own.is_some_and(|own| own.number == stored.number);
+        if !is_own && !is_from_interrupted_attempt(&room).await? {
+            check_takeover(&room, takes_over)?;
+        }
         check_existing_room(&room, &stored).await?
     } else {
         let mut admins = config.general.admins.iter();
@@ -85,6 +91,26 @@ async fn configure<'a>(
         form = form.child(xmpp_core::forms::text_field(&name, "", value));
     }
     room.set(form, "configured for a group").await.map(drop)
+}
+
+/// The site's caller chooses when to retry, and so could pass off a user's new room as its own.
+async fn is_from_interrupted_attempt(room: &Target<'_>) -> Result<bool, Refusal> {
+    let admin = room.admin;
+    Ok(!admin.is_on_site && admin.was_created_by_interrupted_attempt(&room.jid).await?)
+}
+
+/// A group's members can read the archive of its room, which the site must not reveal (`SiteRule`).
+fn check_takeover(room: &Target<'_>, takes_over: bool) -> Result<(), Refusal> {
+    let why = format!("the room {} exists already; choose another name", room.jid);
+    match (takes_over, room.admin.is_on_site) {
+        (true, false) => Ok(()),
+        (true, true) => Err(Refusal::new(Code::NotAllowed, why)),
+        (false, true) => Err(Refusal::new(Code::Exists, why)),
+        (false, false) => Err(Refusal::new(
+            Code::Exists,
+            format!("{why}, or give the members its whole history with --take-over-room"),
+        )),
+    }
 }
 
 /// Describes who else can read the room, which any user may have created.
