@@ -299,7 +299,7 @@ impl<'a> Assembly<'a> {
         let (directory, membership) = (&services.directory, &cluster.membership);
         let devices = wiring::devices(router, directory, live, membership, self.data_dir).await?;
         let invites = Invites::new(router, live.clone(), services.uploads.clone());
-        let groups = Groups::new(router, live.clone());
+        let groups = Groups::new(router, directory, live.clone());
         let spam_lists = Arc::new(SpamLists::new(live.clone()));
         let filter = MessageFilter::new(live).map_err(StartError::Filter)?;
         let rooms = Rooms::start(

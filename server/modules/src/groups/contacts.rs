@@ -37,10 +37,11 @@ pub async fn compare<'a>(
     plan: &'a Plan,
     owner: &BareJid,
     number: AccountNumber,
+    own: &BTreeSet<&str>,
     grants: &mut Grants,
     router: &Router,
 ) -> Result<RosterChanges<'a>, StoreError> {
-    if grants.contacts.is_empty() && !plan.has_contacts(owner, number) {
+    if grants.contacts.is_empty() && plan.groups.contact_sources(own).is_empty() {
         return Ok(RosterChanges::default());
     }
     let roster = router.store().roster(number).await?.items;
@@ -53,7 +54,7 @@ pub async fn compare<'a>(
     };
     let present = grants.contacts.iter().filter(|(jid, _)| is_present(jid));
     let present: Members = present.map(|(jid, it)| (jid.clone(), it.account)).collect();
-    let wanted = plan.contacts_of(owner, number, &present);
+    let wanted = plan.contacts_of(owner, own, &present);
 
     for (contact, (account, labels)) in &wanted {
         let item = roster.get(contact);

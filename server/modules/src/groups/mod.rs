@@ -24,7 +24,7 @@ use meerkat_router::hooks::{
 use meerkat_router::peers::NodeCommand;
 use meerkat_router::session::Session;
 use meerkat_services::groups::grants::{self, GrantStore, Grants};
-use meerkat_services::groups::{Group, Groups, Members};
+use meerkat_services::groups::{Group, Groups, Members, RESERVED};
 use meerkat_storage::{AccountNumber, AccountPager, StoreError, StoreFut};
 use parking_lot::Mutex;
 use tokio::time::timeout;
@@ -170,9 +170,10 @@ impl GroupSync {
         } else {
             let mut accounts = changed_accounts(domain, router).await?;
             let groups = plan.groups.groups.values();
-            accounts.extend(groups.flat_map(|group| group.members.clone()));
+            let members = groups.flat_map(|group| group.members.clone());
             let named = plan.groups.names.iter();
-            accounts.extend(named.map(|(jid, (number, _))| (jid.clone(), *number)));
+            let listed = members.chain(named.map(|(jid, (number, _))| (jid.clone(), *number)));
+            accounts.extend(listed.filter(|(_, number)| *number != RESERVED));
             for (jid, number) in accounts {
                 self.visit(&mut plan, &jid, number, router).await?;
             }
@@ -225,9 +226,10 @@ impl GroupSync {
             }
             Ok::<_, StoreError>(())
         };
-        let wanted_rooms = plan.rooms_of(jid, number);
+        let own = plan.groups_of(jid, number, router).await?;
+        let wanted_rooms = plan.rooms_of(&own);
         let mut announced = stored.clone();
-        let changes = contacts::compare(plan, jid, number, &mut announced, router).await?;
+        let changes = contacts::compare(plan, jid, number, &own, &mut announced, router).await?;
         self.rooms
             .announce(jid, &wanted_rooms, &mut announced, router)
             .await?;

@@ -3,7 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use meerkat_router::Router;
-use meerkat_services::groups::{AppliedGroups, DomainGroups, Group, Groups, Members};
+use meerkat_services::accounts::Outsider;
+use meerkat_services::groups::{AppliedGroups, DomainGroups, Groups, Members, RESERVED};
 use meerkat_storage::{AccountNumber, StoreError};
 use xmpp_core::BareJid;
 
@@ -11,7 +12,7 @@ use xmpp_core::BareJid;
 pub struct Plan {
     pub groups: DomainGroups,
     pub target: AppliedGroups,
-    /// All accounts of the domain that have not departed. `None` if no account gets them as
+    /// All accounts of the domain but departed ones and outsiders. `None` if no account gets them as
     /// contacts, or if the domain has outgrown `modules.groups.contacts`.
     everyone: Option<Members>,
 }
@@ -33,7 +34,13 @@ impl Plan {
             let mut accounts = router.store().accounts(domain, None, limit).await?;
             accounts.retain(|it| !groups.has_departed(&it.jid, it.number));
             if accounts.len() <= most {
-                everyone = Some(accounts.into_iter().map(|it| (it.jid, it.number)).collect());
+                let mut members = Members::new();
+                for account in accounts {
+                    if Outsider::of(router, &account).await?.is_none() {
+                        members.insert(account.jid, account.number);
+                    }
+                }
+                everyone = Some(members);
             }
         }
         Ok(Plan {
@@ -48,30 +55,41 @@ impl Plan {
         self.everyone.is_some()
     }
 
-    /// Returns whether an account gets contacts from any group.
-    pub fn has_contacts(&self, jid: &BareJid, number: AccountNumber) -> bool {
-        let own = self.groups_of(jid, number).map(|(name, _)| name);
-        !self.groups.contact_sources(&own.collect()).is_empty()
-    }
-
-    /// Returns the contacts of an account. In a domain that has outgrown the limit, a group of
-    /// everyone adds no contacts, and keeps the `present` ones.
-    pub fn contacts_of(
+    /// Returns the groups from which an account gets contacts and rooms.
+    pub async fn groups_of(
         &self,
         jid: &BareJid,
         number: AccountNumber,
+        router: &Router,
+    ) -> Result<BTreeSet<&str>, StoreError> {
+        if self.groups.has_departed(jid, number) {
+            return Ok(BTreeSet::new());
+        }
+        let mut own = Vec::from_iter(self.groups.of_member(jid, number));
+        if own.iter().any(|(_, it)| it.everyone) && Outsider::named(router, jid).await?.is_some() {
+            own.retain(|(_, group)| !group.everyone);
+        }
+        Ok(own.into_iter().map(|(name, _)| name).collect())
+    }
+
+    /// Returns the contacts of a member of the groups `own`. In a domain that has outgrown the limit,
+    /// a group of everyone adds no contacts, and keeps the `present` ones.
+    pub fn contacts_of(
+        &self,
+        jid: &BareJid,
+        own: &BTreeSet<&str>,
         present: &Members,
     ) -> WantedContacts<'_> {
-        let own = self.groups_of(jid, number).map(|(name, _)| name);
         let mut contacts = WantedContacts::new();
-        for source in self.groups.contact_sources(&own.collect()) {
+        for source in self.groups.contact_sources(own) {
             let members = if source.group.everyone {
                 self.everyone.as_ref().unwrap_or(present)
             } else {
                 &source.group.members
             };
             for (member, number) in members {
-                if member == jid || self.groups.has_departed(member, *number) {
+                if member == jid || *number == RESERVED || self.groups.has_departed(member, *number)
+                {
                     continue;
                 }
                 let entry = contacts.entry(member.clone());
@@ -82,24 +100,13 @@ impl Plan {
         contacts
     }
 
-    pub fn rooms_of(&self, jid: &BareJid, number: AccountNumber) -> WantedRooms<'_> {
+    pub fn rooms_of(&self, own: &BTreeSet<&str>) -> WantedRooms<'_> {
         let all = self.groups.groups.iter();
-        let is_present = !self.groups.has_departed(jid, number);
-        let own = all.filter(|(_, group)| is_present && group.has_member(jid, number));
+        let own = all.filter(|(name, _)| own.contains(name.as_str()));
         own.filter_map(|(name, group)| {
             let room = group.room.as_ref().filter(|room| !room.destroyed)?;
             Some((&room.jid, (room.number, name.as_str())))
         })
         .collect()
-    }
-
-    /// Returns the groups from which an account gets contacts.
-    fn groups_of(
-        &self,
-        jid: &BareJid,
-        number: AccountNumber,
-    ) -> impl Iterator<Item = (&str, &Group)> {
-        let is_present = !self.groups.has_departed(jid, number);
-        (self.groups.of_member(jid, number)).filter(move |_| is_present)
     }
 }

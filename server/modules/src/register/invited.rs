@@ -7,6 +7,7 @@ use meerkat_base::task::Task;
 use meerkat_router::hooks::{IqResult, Registrant};
 use meerkat_router::{Router, stanza_error};
 use meerkat_services::display_name::DisplayName;
+use meerkat_services::groups::Admission;
 use meerkat_services::invites::{Invites, is_from_operator};
 use meerkat_services::spam::new_accounts::NewAccount;
 use meerkat_storage::invites::Invite;
@@ -82,25 +83,40 @@ impl Register {
             {
                 return Err(StanzaError::not_allowed().with_text("the invitation is used up"));
             }
-            let created = if is_assigned {
-                directory.create(&own, &password).await
-            } else {
-                directory.register(&own, &password).await
-            };
-            if let Err(error) = created {
-                let _ = invites.change_uses(&token, 1).await;
-                return Err(refusal(&error));
-            }
-            if let Some(inviter) = invite.inviter.as_ref().filter(|_| !is_by_operator) {
-                NewAccount::mark(&router, &config, &own, Some(inviter)).await;
-            }
-            // The groups come first, because they can limit the account's reach.
+            let inviter = invite.inviter.as_ref().filter(|_| !is_by_operator);
             let account = std::slice::from_ref(&own);
-            let excluded = groups.admit(account, &invite.groups, is_by_operator, &directory);
-            if Box::pin(excluded).await.iter().any(|it| it.are_deleted) {
+            let admission = Admission {
+                named: &invite.groups,
+                is_by_operator,
+            };
+            let created = Box::pin(async {
+                let secrets = if is_assigned {
+                    directory.prepare_assigned(&own, &password).await
+                } else {
+                    directory.prepare_chosen(&own, &password).await
+                };
+                let secrets = secrets.map_err(|error| refusal(&error))?;
+                let excluded = groups.reserve(account, admission).await;
+                if !excluded.map_err(|error| stanza_error(&error))?.is_empty() {
+                    groups.release(account).await;
+                    let why = "failed to add the account to its group; ask for a new invitation";
+                    return Err(StanzaError::not_allowed().with_text(why));
+                }
+                let inserted = match inviter {
+                    Some(inviter) => directory.insert_invited(&own, secrets, inviter).await,
+                    None => directory.insert(&own, secrets).await,
+                };
+                inserted.map_err(|error| refusal(&error))
+            });
+            if let Err(error) = created.await {
                 let _ = invites.change_uses(&token, 1).await;
-                let why = "failed to add the account to its group; ask for a new invitation";
-                return Err(StanzaError::not_allowed().with_text(why));
+                return Err(error);
+            }
+            if inviter.is_some() {
+                NewAccount::mark(&router, &config, &own, inviter).await;
+            }
+            if let Err(error) = Box::pin(groups.admit(account, admission)).await {
+                tracing::warn!(jid = %own, %error, "failed to add new accounts to a group");
             }
             // The inviter's client fetches the name when it learns of the contact.
             super::name::store(name.as_ref(), &own, &router).await;

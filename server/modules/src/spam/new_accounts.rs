@@ -19,6 +19,7 @@ use meerkat_router::boundary::Boundary;
 use meerkat_router::hooks::{MaybeReady, OnReceived, OnSent, RoutedStanza, Verdict};
 use meerkat_router::session::Session;
 use meerkat_router::{Router, is_normal, retry_later_error};
+use meerkat_services::accounts::Outsider;
 use meerkat_services::groups::Groups;
 use meerkat_services::reports::{Reporter, Reports};
 use meerkat_services::spam::new_accounts::{Count, NewAccount};
@@ -137,7 +138,16 @@ impl NewAccounts {
             Some(_) => NewAccount::remove(router, account.number).await?,
             None => {
                 let stored = router.store().account(&account.jid).await?;
-                if stored.is_none_or(|it| it.created.abs_diff(now) < MARKED_WITHIN) {
+                let Some(stored) = stored else {
+                    return Ok(false);
+                };
+                // The server can stop between an account's creation and its record.
+                if (Outsider::of(router, &stored).await?).is_some_and(|it| it.is_new(days, now)) {
+                    let config = self.live.load_full();
+                    Box::pin(NewAccount::mark(router, &config, &account.jid, None)).await;
+                    return Ok(true);
+                }
+                if stored.created.abs_diff(now) < MARKED_WITHIN {
                     return Ok(false);
                 }
             }

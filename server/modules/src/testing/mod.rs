@@ -161,7 +161,7 @@ impl TestServer {
             uploads.clone(),
             live.clone(),
         );
-        let groups = Groups::new(&router, live.clone());
+        let groups = Groups::new(&router, &directory, live.clone());
         let occupant_ids = crate::muc::OccupantIds::new(&[7; 32]);
         let lists = Arc::new(SpamLists::new(live.clone()));
         let rooms =

@@ -213,7 +213,7 @@ impl AccountManager {
 
     /// Replaces a deleted account with an empty one that is banned.
     pub(super) async fn keep_ban_in_row(&self, jid: &BareJid, reason: String) -> AccountResult {
-        self.ensure_row(jid).await?;
+        self.insert_row(jid).await?;
         self.restore_ban(jid, reason).await
     }
 

@@ -4,6 +4,7 @@
 //! bans, archives and offline messages work as for any other account.
 
 use std::num::NonZeroUsize;
+use std::sync::Weak;
 use std::time::Duration;
 
 use lru::LruCache;
@@ -246,6 +247,14 @@ impl AccountManager {
         if self.is_deleted_and_banned(jid).await? {
             return Ok(false);
         }
+        if let Some(groups) = self.groups.get().and_then(Weak::upgrade) {
+            groups.reserve_for_directory(self, jid).await?;
+        }
+        self.insert_row(jid).await
+    }
+
+    /// Like `ensure_row`, but consults neither the bans nor the groups.
+    pub(crate) async fn insert_row(&self, jid: &BareJid) -> Result<bool, AccountError> {
         match self.insert(jid, Vec::new()).await {
             Ok(()) | Err(AccountError::Exists(_)) => Ok(true),
             Err(error) => Err(error),

@@ -8,13 +8,15 @@ pub mod external;
 pub mod hashing;
 mod import;
 pub mod names;
+mod outsiders;
 mod recheck;
 mod registration;
 mod secrets;
 
-use std::sync::{Arc, Weak};
+use std::sync::{Arc, OnceLock, Weak};
 
 use arc_swap::ArcSwap;
+use meerkat_base::time::Millis;
 use meerkat_config::Config;
 use meerkat_router::Router;
 use meerkat_router::access::Denial;
@@ -25,12 +27,14 @@ use tokio::sync::Notify;
 use xmpp_core::BareJid;
 use xmpp_core::sasl::{BadPassword, PreparedPassword, ScramSecret};
 
+use crate::groups::Groups;
 pub use bans::AccountBan;
 use hashing::{HashingPool, HashingQueueFull};
 use import::ImportThreads;
 pub use import::rows::ListParts;
 pub use import::table::{AccountList, TableError, normalize_account_list};
 pub use import::{ImportReport, ListPart, RejectedRow, RowError, credentials};
+pub use outsiders::Outsider;
 pub use secrets::{KeyPolicy, derive_all};
 
 /// The account manager, for both internal accounts and those of external authentication backends.
@@ -45,6 +49,8 @@ pub struct AccountManager {
     /// Notified when an account is deleted, so that data it owned can be cleaned up.
     pub removals: Arc<Notify>,
     ban_ends: Arc<bans::BanEnds>,
+    /// Set by the groups, which are built later.
+    pub(crate) groups: OnceLock<Weak<Groups>>,
 }
 
 /// The reason why an account operation failed. The `Display` output is meant for the operator.
@@ -102,6 +108,7 @@ impl AccountManager {
             config,
             removals: Arc::default(),
             ban_ends,
+            groups: OnceLock::new(),
         }
     }
 
@@ -115,9 +122,18 @@ impl AccountManager {
 
     /// Creates an account with the given password.
     pub async fn create(&self, jid: &BareJid, password: &str) -> AccountResult {
-        let policy = self.check_new(jid).await?;
-        let secrets = self.secrets(policy, password).await?;
+        let secrets = self.prepare_assigned(jid, password).await?;
         self.insert(jid, secrets).await
+    }
+
+    /// Checks a name that an operator has chosen, and derives the credentials for its account.
+    pub async fn prepare_assigned(
+        &self,
+        jid: &BareJid,
+        password: &str,
+    ) -> Result<Vec<ScramSecret>, AccountError> {
+        let policy = self.check_new(jid).await?;
+        self.secrets(policy, password).await
     }
 
     /// Derives the SCRAM credentials for an account's new password.
@@ -282,6 +298,7 @@ impl AccountManager {
         }
         let kept = names::keep_deleted(&router, &self.config.load_full(), jid).await;
         kept.map_err(AccountError::Store)?;
+        let outsider = Outsider::named(&router, jid).await?;
         let unkept_ban = self.keep_ban(jid).await?;
         let write = Write::RemoveAccount { jid: jid.clone() };
         // The sessions must still exist here, so that contacts receive unavailable presence for
@@ -301,6 +318,11 @@ impl AccountManager {
         on_removed();
         router.end_access_in_background(jid, Denial::AccountDeleted);
         self.forget_ban_end(&router, jid).await;
+        if let Some(mark) = outsider
+            && let Err(error) = mark.remove(&router, jid).await
+        {
+            tracing::debug!(%jid, %error, "failed to delete the mark of a deleted account");
+        }
         match unkept_ban {
             Some(reason) => self.keep_ban_in_row(jid, reason).await,
             None => Ok(()),
@@ -381,12 +403,22 @@ impl AccountManager {
         Ok(KeyPolicy::of(&self.config.load(), jid.domain()))
     }
 
-    async fn insert(&self, jid: &BareJid, secrets: Vec<ScramSecret>) -> AccountResult {
+    /// Creates an account whose name has been checked.
+    pub async fn insert(&self, jid: &BareJid, secrets: Vec<ScramSecret>) -> AccountResult {
+        self.insert_at(jid, secrets, self.router()?.now()).await
+    }
+
+    async fn insert_at(
+        &self,
+        jid: &BareJid,
+        secrets: Vec<ScramSecret>,
+        time: Millis,
+    ) -> AccountResult {
         let router = self.router()?;
         let write = Write::CreateAccount {
             jid: jid.clone(),
             secrets,
-            time: router.now(),
+            time,
             // A client's cached roster version from an earlier account with this name must not
             // match.
             roster_epoch: rand::rng().next_u64(),

@@ -9,28 +9,78 @@ use meerkat_storage::{RosterLimits, StoreError, Write};
 use xmpp_core::BareJid;
 use xmpp_core::sasl::ScramSecret;
 
-use super::{AccountError, AccountManager, AccountResult, names};
+use super::{AccountError, AccountManager, AccountResult, Outsider, names};
 
 /// The number of approvers that one read returns.
 const APPROVERS_PAGE: usize = 256;
 
 impl AccountManager {
-    /// Creates an account whose name its user chose, without the rights that were granted to that
-    /// name. Bans and blocks stay. A withheld name gets the same error as a taken one.
+    /// Creates an account from open registration.
     pub async fn register(&self, jid: &BareJid, password: &str) -> AccountResult {
+        let secrets = self.prepare_chosen(jid, password).await?;
+        self.insert_outsider(jid, secrets, false).await
+    }
+
+    /// Checks a name that its user has chosen, ends the rights that were granted to it, and derives
+    /// the credentials. Bans and blocks stay. A withheld name gets the same error as a taken one.
+    pub async fn prepare_chosen(
+        &self,
+        jid: &BareJid,
+        password: &str,
+    ) -> Result<Vec<ScramSecret>, AccountError> {
         let policy = self.check_new(jid).await?;
         self.check_not_withheld(jid).await?;
         let secrets = self.secrets(policy, password).await?;
-        self.insert_without_rights(jid, secrets).await
+        self.end_rights(jid).await?;
+        Ok(secrets)
     }
 
-    /// Like [`AccountManager::register`], for a user of an OpenID provider, who has no password.
+    /// Creates an account that a user has invited. It is an outsider if that user is one.
+    pub async fn insert_invited(
+        &self,
+        jid: &BareJid,
+        secrets: Vec<ScramSecret>,
+        inviter: &BareJid,
+    ) -> AccountResult {
+        let (router, days) = (
+            self.router()?,
+            self.config.load().modules.spam.new_account_days,
+        );
+        let inviter = self.find(inviter).await?;
+        let inviter = inviter.ok_or_else(|| AccountError::Missing(jid.clone()))?;
+        match Outsider::of(&router, &inviter).await? {
+            Some(mark) => {
+                let vouched = !mark.is_new(days, router.now());
+                self.insert_outsider(jid, secrets, vouched).await
+            }
+            None => self.insert(jid, secrets).await,
+        }
+    }
+
+    async fn insert_outsider(
+        &self,
+        jid: &BareJid,
+        secrets: Vec<ScramSecret>,
+        vouched: bool,
+    ) -> AccountResult {
+        let router = self.router()?;
+        let registered = router.now();
+        let mark = Outsider {
+            registered,
+            vouched,
+        };
+        mark.store(&router, jid).await?;
+        self.insert_at(jid, secrets, registered).await
+    }
+
+    /// Creates the account of a user of an OpenID provider, who has no password.
     pub(crate) async fn register_external(&self, jid: &BareJid) -> AccountResult {
         if self.is_deleted_and_banned(jid).await? {
             return Err(AccountError::Banned(jid.clone()));
         }
         self.check_not_withheld(jid).await?;
-        self.insert_without_rights(jid, Vec::new()).await
+        self.end_rights(jid).await?;
+        self.insert(jid, Vec::new()).await
     }
 
     async fn check_not_withheld(&self, jid: &BareJid) -> AccountResult {
@@ -41,11 +91,7 @@ impl AccountManager {
         Ok(())
     }
 
-    async fn insert_without_rights(
-        &self,
-        jid: &BareJid,
-        secrets: Vec<ScramSecret>,
-    ) -> AccountResult {
+    async fn end_rights(&self, jid: &BareJid) -> AccountResult {
         let router = self.router()?;
         // The rights end after every check and before the account exists, so that no crash leaves
         // an account with them. Each step can take long enough for someone else to get the name.
@@ -55,8 +101,7 @@ impl AccountManager {
             cleared.map_err(AccountError::Store)?;
         }
         let cancelled = cancel_approvals(&router, jid).await;
-        cancelled.map_err(AccountError::Store)?;
-        self.insert(jid, secrets).await
+        cancelled.map_err(AccountError::Store)
     }
 
     /// Cancels the approvals that outlast the deletion of an account, which follows only the

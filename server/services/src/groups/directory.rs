@@ -14,13 +14,15 @@ use serde::{Deserialize, Serialize};
 use tokio::time::timeout;
 use xmpp_core::BareJid;
 
-use super::merge::{Merged, fit_groups, merge};
-use super::{DomainGroups, Groups, LiftedLimit, SYNC_STATUS};
+use super::merge::{Merged, fit_groups, match_groups, merge, other_names};
+use super::{DomainGroups, Group, Groups, LiftedLimit, RESERVED, SYNC_STATUS};
 use crate::accounts::bindings::Review;
 use crate::accounts::{AccountError, AccountManager};
 
 /// The timeout for reading a whole directory, and for waiting until another run has ended.
 const READ_TIMEOUT: Duration = Duration::from_secs(600);
+/// The same for the first login of a user whom a group may limit.
+const FIRST_LOGIN_TIMEOUT: Duration = Duration::from_secs(15);
 /// The accounts that are created concurrently, so that they share commits.
 const CREATE_BATCH: usize = 32;
 const MAX_DIRECTORY_GROUPS: usize = 5_000;
@@ -177,6 +179,57 @@ impl Groups {
         })
     }
 
+    /// Gives a name that is about to get an account the reach levels of its groups in the directory.
+    /// Their contacts and rooms follow with the next synchronization.
+    pub(crate) fn reserve_for_directory<'a>(
+        &'a self,
+        accounts: &'a AccountManager,
+        jid: &'a BareJid,
+    ) -> Fut<'a, Result<(), StoreError>> {
+        Box::pin(async move {
+            let domain = jid.domain();
+            let all = self.cached(domain).unwrap_or_default();
+            let has_limits = all.groups.values().any(is_limited_by_directory);
+            let Some(listing) = has_limits
+                .then(|| accounts.list_directory(domain))
+                .flatten()
+            else {
+                return Ok(());
+            };
+            let unavailable = |why: &str| {
+                StoreError::Unavailable(format!("failed to read the groups of a new user: {why}"))
+            };
+            let read = async { (self.synchronizing.lock().await, listing.await) };
+            let read = Task::isolated("directory read").catch(timeout(FIRST_LOGIN_TIMEOUT, read));
+            let read = read.await.map_err(|_| unavailable("malformed response"))?;
+            let (_turn, listing) = read.map_err(|_| unavailable("the directory is too slow"))?;
+            let listing = listing?;
+            let limiting = |all: &DomainGroups| {
+                let mut names = Vec::new();
+                for (listed, name) in match_groups(all, &listing) {
+                    if let Some(name) = name.filter(|name| all.groups[*name].reach.is_some())
+                        && (listed.members.contains(jid)
+                            || other_names(listed, &listing).contains(&jid))
+                    {
+                        names.push(name.clone());
+                    }
+                }
+                names
+            };
+            if limiting(&self.read(domain).await?).is_empty() {
+                return Ok(());
+            }
+            self.change(domain, |all| {
+                let names = limiting(all);
+                for (_, group) in all.groups.iter_mut().filter(|(it, _)| names.contains(it)) {
+                    group.members.entry(jid.clone()).or_insert(RESERVED);
+                }
+                Ok(())
+            })
+            .await
+        })
+    }
+
     /// Returns the outcome of each domain's last synchronization, on whichever node it ran.
     pub async fn sync_status(&self) -> Result<BTreeMap<String, SyncStatus>, StoreError> {
         SYNC_STATUS.read_all(&*self.store).await
@@ -207,7 +260,7 @@ impl Groups {
             if accounts.is_deleted_and_banned(&jid).await? {
                 listing.skip(jid.to_string(), SkipReason::Banned);
             } else {
-                numbers.insert(jid.clone(), AccountNumber(0));
+                numbers.insert(jid.clone(), RESERVED);
                 new.push(jid);
             }
         }
@@ -240,8 +293,19 @@ impl Groups {
         if mode == SyncMode::DryRun || (new.is_empty() && report.merged.groups == before) {
             return Ok(report);
         }
+        report.lifted.clear();
+        if !new.is_empty() && before.groups.values().any(is_limited_by_directory) {
+            // The new accounts must have their reach levels from the start.
+            let reserve =
+                |all: &mut DomainGroups| checked(all, &numbers).map(|it| *all = it.groups);
+            report.lifted = self.change_limits(domain, reserve).await?;
+        }
         for batch in new.chunks(CREATE_BATCH) {
-            let create = |jid| accounts.ensure_bound(jid, listing.subjects.get(jid));
+            let subjects = &listing.subjects;
+            let create = |jid| async move {
+                accounts.insert_row(jid).await?;
+                accounts.ensure_bound(jid, subjects.get(jid)).await
+            };
             let creations = Vec::from_iter(batch.iter().map(create));
             for created in join_all(creations).await {
                 created?;
@@ -249,7 +313,8 @@ impl Groups {
         }
         let numbers = self.account_numbers(&listing, domain).await?;
         let replace = |all: &mut DomainGroups| checked(all, &numbers).map(|it| *all = it.groups);
-        report.lifted = self.change_limits(domain, replace).await?;
+        let lifted = self.change_limits(domain, replace).await?;
+        report.lifted.extend(lifted);
         tracing::info!(
             domain,
             new_accounts = new.len(),
@@ -274,6 +339,10 @@ impl Groups {
         }
         Ok(numbers)
     }
+}
+
+fn is_limited_by_directory(group: &Group) -> bool {
+    group.directory_id.is_some() && group.reach.is_some()
 }
 
 /// Binds the accounts, even if the groups cannot be applied. Takes the users out of the listing whose

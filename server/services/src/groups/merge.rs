@@ -7,7 +7,9 @@ use meerkat_storage::authenticator::{ListedGroup, Listing, SkipReason};
 use xmpp_core::BareJid;
 
 use super::departed::Census;
-use super::{DomainGroups, Group, MAX_MEMBERS, Members, NAME_BYTES, is_forbidden, is_group_name};
+use super::{
+    DomainGroups, Group, MAX_MEMBERS, Members, NAME_BYTES, RESERVED, is_forbidden, is_group_name,
+};
 
 /// A domain's groups after a synchronization.
 #[derive(Default)]
@@ -59,9 +61,11 @@ pub(super) fn merge(
     };
     let all = &mut merged.groups.groups;
     let mut earlier = BTreeMap::from_iter(all.extract_if(.., |_, it| it.directory_id.is_some()));
-    let memberships: u64 = earlier.values().map(|it| it.members.len() as u64).sum();
+    let is_full = |number: &&AccountNumber| **number != RESERVED;
+    let numbers = earlier.values().flat_map(|it| it.members.values());
+    let memberships = numbers.filter(is_full).count() as u64;
     let mut new_names = HashMap::new();
-    let mut kept = 0;
+    let (mut kept, mut reserved) = (0, HashMap::new());
     for (listed, old_name) in match_groups(before, listing) {
         let name = match usable_name(listed, old_name, all) {
             Ok(name) => name,
@@ -78,10 +82,22 @@ pub(super) fn merge(
         });
         let with_number = |jid: &BareJid| Some((jid.clone(), *accounts.get(jid)?));
         let members: Members = listed.members.iter().filter_map(with_number).collect();
-        let stay = members.keys().filter(|it| group.members.contains_key(*it));
-        let stay = stay.count() as u64;
+        let stay = members.keys().filter_map(|it| group.members.get(it));
+        let stay = stay.filter(is_full).count() as u64;
         kept += stay;
         merged.added += members.len() as u64 - stay;
+        if group.reach.is_some() {
+            // A user who has departed, or is newer than the listing, can log in before the next run.
+            let unlisted = group.members.iter().filter(|(jid, number)| {
+                let is_listed = listing.users.contains_key(*jid) || listing.aliases.contains(*jid);
+                let is_new = **number == RESERVED && !before.departed.contains_key(*jid);
+                census.departed.contains_key(*jid) || (is_new && !is_listed)
+            });
+            let limited = unlisted
+                .map(|(jid, _)| jid)
+                .chain(other_names(listed, listing));
+            reserved.insert(name, Vec::from_iter(limited.cloned()));
+        }
         (group.members, group.directory_id) = (members, Some(listed.id.clone()));
         if let Some(old_name) = old_name.filter(|old_name| *old_name != name) {
             group.leave_name(old_name);
@@ -119,6 +135,9 @@ pub(super) fn merge(
     let with_contacts = within_limit(all, limit);
     for (name, group) in all.iter_mut().filter(|(_, it)| it.directory_id.is_some()) {
         group.shown_to = with_contacts.get(name).cloned().into_iter().collect();
+        for jid in reserved.remove(name).unwrap_or_default() {
+            group.members.entry(jid).or_insert(RESERVED);
+        }
     }
     // A user who has left the directory keeps the last name, for the conversations of others.
     for (jid, number) in accounts {
@@ -130,8 +149,16 @@ pub(super) fn merge(
     merged
 }
 
+/// Returns the further names with which the members of a group can log in.
+pub(super) fn other_names<'a>(group: &ListedGroup, listing: &'a Listing) -> Vec<&'a BareJid> {
+    let id_of = |jid: &BareJid| listing.subjects.get(jid).map(|subject| &subject.sub);
+    let ids = HashSet::<_>::from_iter(group.members.iter().filter_map(id_of));
+    let is_member = |alias: &&BareJid| id_of(alias).is_some_and(|id| ids.contains(id));
+    listing.aliases.iter().filter(is_member).collect()
+}
+
 /// Pairs each listed group with its present name. Known groups come first, and so keep their names.
-fn match_groups<'a>(
+pub(super) fn match_groups<'a>(
     before: &'a DomainGroups,
     listing: &'a Listing,
 ) -> Vec<(&'a ListedGroup, Option<&'a String>)> {
@@ -211,6 +238,7 @@ fn display_name(name: &str) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use meerkat_config::ReachLevel;
+    use meerkat_storage::openid::Subject;
 
     use super::*;
 
@@ -265,6 +293,41 @@ mod tests {
         let missing = merged(&before, &[]).groups;
         assert!(missing.groups["guests"].members.is_empty());
         assert_eq!(merged(&missing, &[("1", "guests", "a b")]).groups, before);
+    }
+
+    #[test]
+    fn limit_holds_for_other_names_and_for_departed_members() {
+        let jid = |name: &str| BareJid::new(Some(name), "example.com").unwrap();
+        let mut before = merged(&DomainGroups::default(), &[("1", "guests", "a b")]).groups;
+        before.groups.get_mut("guests").unwrap().reach = Some(ReachLevel::Contacts);
+        let with_id = |name| (jid(name), Subject::of_entry("7".to_owned()));
+        let listing = Listing {
+            groups: vec![ListedGroup {
+                entry: "1".to_owned(),
+                id: "1".to_owned(),
+                name: "guests".to_owned(),
+                members: [jid("a")].into(),
+            }],
+            subjects: ["a", "alias"].map(with_id).into(),
+            aliases: [jid("alias"), jid("other")].into(),
+            ..Listing::default()
+        };
+        let census = Census {
+            accounts: 2,
+            departed: [(jid("b"), AccountNumber(1))].into(),
+        };
+        let accounts = [(jid("a"), AccountNumber(1))].into();
+        let after = merge(&before, &listing, &accounts, &census, 3);
+        let members = [
+            ("a", AccountNumber(1)),
+            ("alias", RESERVED),
+            ("b", RESERVED),
+        ];
+        let members = Members::from(members.map(|(name, number)| (jid(name), number)));
+        assert_eq!(after.groups.groups["guests"].members, members);
+        assert_eq!((after.added, after.removed), (0, 1));
+        let again = merge(&after.groups, &listing, &accounts, &census, 3);
+        assert_eq!((again.groups, again.removed), (after.groups, 0));
     }
 
     #[test]

@@ -30,12 +30,13 @@ use serde_json::Value;
 use tokio::sync::Notify;
 use xmpp_core::BareJid;
 
-pub use admission::Exclusion;
+use crate::accounts::AccountManager;
+pub use admission::{Admission, Exclusion};
 pub use directory::{SyncError, SyncMode, SyncReport, SyncStatus};
 use grants::GrantStore;
 pub use lifted::{LiftedLimit, implies};
 pub use merge::Merged;
-pub use record::{ContactSource, DomainGroups, Group, GroupRoom, Members};
+pub use record::{ContactSource, DomainGroups, Group, GroupRoom, Members, RESERVED};
 
 /// The groups of each domain.
 pub static GROUPS: Table<DomainGroups> =
@@ -123,8 +124,12 @@ pub enum GroupError {
 }
 
 impl Groups {
-    /// Creates the service.
-    pub fn new(router: &Arc<Router>, config: Arc<ArcSwap<Config>>) -> Arc<Groups> {
+    /// Creates the service, and has `accounts` consult it about new users of a directory.
+    pub fn new(
+        router: &Arc<Router>,
+        accounts: &AccountManager,
+        config: Arc<ArcSwap<Config>>,
+    ) -> Arc<Groups> {
         let groups = Arc::new(Groups {
             router: Arc::downgrade(router),
             store: router.shared_store(),
@@ -135,6 +140,7 @@ impl Groups {
             changed: Default::default(),
         });
         groups.mirror.start(router, &groups);
+        accounts.groups.get_or_init(|| Arc::downgrade(&groups));
         groups
     }
 
@@ -300,9 +306,10 @@ impl Groups {
             return Err(GroupError::OtherDomain(other.jid.clone()));
         }
         let in_domain = self.store.count_accounts(domain).await?;
+        let added = Vec::from_iter(accounts.iter().map(|it| (it.jid.clone(), it.number)));
         self.change(domain, |all| {
             self.listed_group(domain, all, name)?;
-            *all = self.with_members(all, name, accounts, in_domain)?;
+            *all = self.with_members(all, name, &added, in_domain)?;
             Ok(())
         })
         .await
@@ -328,9 +335,7 @@ impl Groups {
             }
             let jid = |number: u32| BareJid::new(Some(&number.to_string()), "invited.invalid").ok();
             let invited = (0..count).filter_map(jid);
-            group
-                .members
-                .extend(invited.map(|jid| (jid, meerkat_storage::AccountNumber(0))));
+            group.members.extend(invited.map(|jid| (jid, RESERVED)));
         }
         self.check_contacts(before, all.most_contacts(in_domain + u64::from(count)))
     }
@@ -362,9 +367,17 @@ impl Groups {
         if !is_known && !stored.groups.values().any(lists) {
             return Ok(());
         }
+        // This also runs for a name that is being registered, which another request may get first.
+        let numbers = stored
+            .groups
+            .values()
+            .filter_map(|it| it.members.get(account));
+        let numbers = BTreeSet::from_iter(numbers.copied());
         self.change(domain, |all| {
             for group in all.groups.values_mut() {
-                group.members.remove(account);
+                if (group.members.get(account)).is_some_and(|it| numbers.contains(it)) {
+                    group.members.remove(account);
+                }
             }
             all.names.remove(account);
             all.departed.remove(account);

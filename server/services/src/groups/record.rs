@@ -10,6 +10,10 @@ use xmpp_core::BareJid;
 /// Accounts with their numbers. A later holder of a name has another number, and is no member.
 pub type Members = BTreeMap<BareJid, AccountNumber>;
 
+/// The number of a member that has the group's reach level, but neither its contacts nor its room.
+/// No account has this number.
+pub const RESERVED: AccountNumber = AccountNumber(0);
+
 /// The number of renames that an invitation to a group survives.
 const FORMER_NAMES: usize = 8;
 
@@ -117,7 +121,7 @@ impl DomainGroups {
 
     /// Returns whether the directory no longer has an account.
     pub fn has_departed(&self, jid: &BareJid, number: AccountNumber) -> bool {
-        self.departed.get(jid) == Some(&number)
+        (self.departed.get(jid)).is_some_and(|own| *own == number || number == RESERVED)
     }
 
     /// Returns those of a group's listed members that have not departed.

@@ -155,7 +155,9 @@ fn limits(admin: &Admin, account: &Account) -> Vec<AccountLimit> {
     let general = config.modules.reach.level;
     let configured = [Some(general), own.filter(|own| *own != general)].map(|level| (level, None));
     let groups = admin.node.groups.cached(domain).unwrap_or_default();
-    let of_groups = groups.of_member(&account.jid, account.number);
+    // A level applies by name, also to a member that is only reserved.
+    let all = groups.groups.iter();
+    let of_groups = all.filter(|(_, it)| it.everyone || it.members.contains_key(&account.jid));
     let of_groups = of_groups.map(|(name, group)| (group.reach, Some(name.to_owned())));
     let limit = |(level, group): (Option<ReachLevel>, _)| {
         let reach = level.filter(|it| *it != ReachLevel::All)?.to_string();

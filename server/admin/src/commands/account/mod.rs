@@ -10,11 +10,11 @@ mod recovery;
 mod rooms;
 mod sign_in;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::fmt;
 use std::path::PathBuf;
 
-use meerkat_services::accounts::{AccountError, ListPart};
+use meerkat_services::accounts::{AccountError, ListPart, RowError};
 use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
 
@@ -445,21 +445,28 @@ async fn register(admin: &Admin, arguments: RegisterUser) -> Result<AccountResul
     let (directory, password) = (&admin.node.directory, required(&arguments.password)?);
     let is_done = admin.was_created_by_interrupted_attempt(&jid).await?
         && directory.check_password(&jid, password).await?;
+    let (groups, account) = (&admin.node.groups, std::slice::from_ref(&jid));
     if !is_done {
-        directory.create(&jid, password).await.map_err(|error| {
-            let is_external = matches!(error, AccountError::ExternallyManaged(_));
-            let mut refusal = Refusal::from(error);
-            if is_external {
-                refusal.message += "; `account provisionUser` creates an account without one";
-            }
-            refusal
-        })?;
-    }
-    let mut message = format!("The account {jid} was created");
-    for exclusion in members::admit(admin, std::slice::from_ref(&jid)).await {
-        if exclusion.are_deleted {
+        let secrets = directory
+            .prepare_assigned(&jid, password)
+            .await
+            .map_err(|error| {
+                let is_external = matches!(error, AccountError::ExternallyManaged(_));
+                let mut refusal = Refusal::from(error);
+                if is_external {
+                    refusal.message += "; `account provisionUser` creates an account without one";
+                }
+                refusal
+            })?;
+        let mut excluded = Box::pin(groups.reserve(account, members::admission())).await?;
+        if let Some(exclusion) = excluded.pop() {
+            Box::pin(groups.release(account)).await;
             return Err(members::refusal(exclusion));
         }
+        directory.insert(&jid, secrets).await?;
+    }
+    let mut message = format!("The account {jid} was created");
+    for exclusion in Box::pin(groups.admit(account, members::admission())).await? {
         let (group, error) = (exclusion.group, exclusion.error);
         message += &format!(". Failed to add it to the group {group}: {error}");
     }
@@ -585,7 +592,26 @@ async fn import(admin: &Admin, arguments: ImportUsers) -> Result<ImportResult, R
         first_line: arguments.first_line,
         has_keys: arguments.has_keys,
     };
-    let imported = admin.node.directory.import_part(part).await;
+    let (directory, groups) = (&admin.node.directory, &admin.node.groups);
+    let rows = directory.listed_names(&part);
+    let names = Vec::from_iter(rows.iter().map(|(_, jid)| jid.clone()));
+    // An interrupted import has left these with only their reach levels.
+    let mut accounts = Vec::from_iter(names.iter().filter(|it| groups.is_reserved(it)).cloned());
+    let mut excluded = Vec::new();
+    for mut exclusion in Box::pin(groups.reserve(&names, members::admission())).await? {
+        let jids = BTreeSet::from_iter(std::mem::take(&mut exclusion.accounts));
+        let message = members::refusal(exclusion).message;
+        let own = rows.iter().filter(|(_, jid)| jids.contains(jid));
+        excluded.extend(own.map(|(line, _)| RefusedRow {
+            line: *line,
+            message: message.clone(),
+        }));
+    }
+    let lines = HashSet::from_iter(excluded.iter().map(|row| row.line));
+    let imported = directory.import_except(part, &lines).await;
+    // A write that has failed may yet create its account.
+    let is_uncertain = (imported.refused.iter())
+        .any(|row| matches!(row.reason, RowError::Account(AccountError::Store(_))));
     let refused = imported.refused.into_iter();
     let refused = refused.map(|row| RefusedRow {
         line: row.line,
@@ -597,24 +623,16 @@ async fn import(admin: &Admin, arguments: ImportUsers) -> Result<ImportResult, R
         .collect();
     let mut result = ImportResult {
         created: imported.created,
-        refused: refused.collect(),
+        refused: refused.chain(excluded).collect(),
         without_keys,
         without_group: BTreeMap::new(),
     };
-    let accounts = Vec::from_iter(imported.accounts.iter().map(|(_, jid)| jid.clone()));
-    let lines = BTreeMap::from_iter(imported.accounts.iter().map(|(line, jid)| (jid, *line)));
-    for mut exclusion in members::admit(admin, &accounts).await {
-        let excluded = std::mem::take(&mut exclusion.accounts);
-        if !exclusion.are_deleted {
-            *result.without_group.entry(exclusion.group).or_default() += excluded.len();
-            continue;
-        }
-        let message = members::refusal(exclusion).message;
-        result.created -= excluded.len();
-        result.refused.extend(excluded.iter().map(|jid| RefusedRow {
-            line: lines[jid],
-            message: message.clone(),
-        }));
+    accounts.extend(imported.accounts.into_iter().map(|(_, jid)| jid));
+    for exclusion in Box::pin(groups.admit(&accounts, members::admission())).await? {
+        *result.without_group.entry(exclusion.group).or_default() += exclusion.accounts.len();
+    }
+    if !is_uncertain {
+        Box::pin(groups.release(&names)).await;
     }
     result.refused.sort_by_key(|row| row.line);
     Ok(result)

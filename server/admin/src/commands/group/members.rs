@@ -4,8 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use meerkat_modules::muc::affiliation::Affiliation;
 use meerkat_modules::muc::operator::StoredRoom;
+use meerkat_services::accounts::Outsider;
 use meerkat_services::groups::grants::GrantStore;
-use meerkat_services::groups::{Exclusion, Group, GroupError};
+use meerkat_services::groups::{Admission, Exclusion, Group, GroupError};
 use meerkat_storage::Account;
 use xmpp_core::BareJid;
 
@@ -41,7 +42,10 @@ pub(super) async fn add(admin: &Admin, arguments: GroupMembers) -> Result<GroupC
         }
         Err(error) => return Err(error.into()),
     };
-    let notes = restore_room(admin, &domain, &before, &accounts).await?;
+    let mut notes = restore_room(admin, &domain, &before, &accounts).await?;
+    if before.everyone {
+        notes += &accept_outsiders(admin, &domain, &accounts).await?;
+    }
     if let Some(error) = refusal.filter(|_| notes.is_empty()) {
         return Err(error.into());
     }
@@ -55,6 +59,30 @@ pub(super) async fn add(admin: &Admin, arguments: GroupMembers) -> Result<GroupC
         );
     }
     Ok(GroupChange::new(message))
+}
+
+/// Gives self-registered accounts the contacts and rooms of the groups of everyone. Returns the
+/// sentence for the result.
+async fn accept_outsiders(
+    admin: &Admin,
+    domain: &str,
+    accounts: &[Account],
+) -> Result<String, Refusal> {
+    let (router, mut accepted) = (&admin.node.router, 0);
+    for account in accounts {
+        if let Some(mark) = Outsider::of(router, account).await? {
+            mark.remove(router, &account.jid).await?;
+            accepted += 1;
+        }
+    }
+    if accepted == 0 && !admin.was_interrupted() {
+        return Ok(String::new());
+    }
+    admin.node.groups.renew(domain).await?;
+    let accepted = counted(accepted, "self-registered account");
+    Ok(format!(
+        ". All groups of everyone now give their contacts and rooms to {accepted}"
+    ))
 }
 
 /// Grants a group's room again to those of its members that have lost their affiliation. Returns
@@ -114,13 +142,16 @@ fn users(arguments: &GroupMembers) -> Result<BTreeSet<BareJid>, Refusal> {
     users.map(|user| args::account(user)).collect()
 }
 
-/// Adds accounts that a command has created to the groups of invited accounts.
-pub(crate) async fn admit(admin: &Admin, accounts: &[BareJid]) -> Vec<Exclusion> {
-    let (node, named) = (&admin.node, BTreeMap::new());
-    Box::pin(node.groups.admit(accounts, &named, true, &node.directory)).await
+/// The groups of the accounts that a command creates.
+pub(crate) fn admission() -> Admission<'static> {
+    static NONE: BTreeMap<String, u64> = BTreeMap::new();
+    Admission {
+        named: &NONE,
+        is_by_operator: true,
+    }
 }
 
-/// Explains why an account that a command had created was deleted again.
+/// Explains why a command does not create an account.
 pub(crate) fn refusal(exclusion: Exclusion) -> Refusal {
     let mut refusal = Refusal::from(exclusion.error);
     refusal.message = format!(

@@ -11,6 +11,7 @@ use clap::builder::PossibleValuesParser;
 use meerkat_config::ReachLevel;
 use meerkat_config::words::Word;
 use meerkat_services::groups::{DomainGroups, Group, GroupError, LiftedLimit, implies};
+use meerkat_services::invites::is_from_operator;
 use meerkat_storage::invites::Invite;
 use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
@@ -87,7 +88,7 @@ pub struct CreateGroup {
     /// The name, which clients show in the contact list
     #[arg(long)]
     pub name: String,
-    /// Make all present and future accounts of the domain members
+    /// Make all present and future accounts of the domain members. Those from open registration get only the reach level
     #[arg(long)]
     #[serde(default)]
     pub everyone: bool,
@@ -393,7 +394,8 @@ async fn set_reach(admin: &Admin, arguments: SetGroupReach) -> Result<GroupChang
     let before = admin.node.groups.read(&domain).await?;
     let earlier = before.groups.get(name).and_then(|group| group.reach);
     let is_loosened = earlier.is_some_and(|old| level.is_none_or(|new| !implies(new, old)));
-    let is_affected = |invite: &Invite| is_loosened && leads_to(invite, (&domain, name), &before);
+    let is_affected =
+        |invite: &Invite| is_loosened && leads_to(admin, invite, (&domain, name), &before);
     let invitations = admin.node.invites.list(is_affected).await?.len() as u64;
     let lifted = admin.node.groups.set_reach(&domain, name, level).await?;
     let message = format!("The group {name} has the reach {}", arguments.reach);
@@ -405,13 +407,26 @@ async fn set_reach(admin: &Admin, arguments: SetGroupReach) -> Result<GroupChang
     Ok(change)
 }
 
-/// Returns whether an invitation names a group, possibly by an earlier name.
-fn leads_to(invite: &Invite, (domain, name): (&str, &str), all: &DomainGroups) -> bool {
+/// Returns whether an invitation names a group, possibly by an earlier name, or gets its reach level
+/// because the group has all invited accounts.
+fn leads_to(
+    admin: &Admin,
+    invite: &Invite,
+    (domain, name): (&str, &str),
+    all: &DomainGroups,
+) -> bool {
     let mut named = invite
         .groups
         .iter()
         .filter_map(|(name, id)| all.find(name, *id));
-    invite.domain == domain && named.any(|(present, _)| present == name)
+    let is_implied = limits_invited(all, name)
+        && invite.registers
+        && is_from_operator(invite, &admin.node.config());
+    invite.domain == domain && (is_implied || named.any(|(present, _)| present == name))
+}
+
+fn limits_invited(all: &DomainGroups, name: &str) -> bool {
+    (all.groups.get(name)).is_some_and(|group| group.invited && group.reach.is_some())
 }
 
 /// Returns `None` for the level that is no limit.
@@ -427,8 +442,12 @@ async fn delete(admin: &Admin, group: GroupName) -> Result<GroupChange, Refusal>
     let domain = args::served_domain(admin, &group.domain)?;
     let (node, name) = (&admin.node, group.name);
     let before = node.groups.read(&domain).await?;
-    let is_to_group = |invite: &Invite| leads_to(invite, (&domain, &name), &before);
+    let is_to_group = |invite: &Invite| leads_to(admin, invite, (&domain, &name), &before);
     let invitations = node.invites.list(is_to_group).await?.len() as u64;
+    if limits_invited(&before, &name) {
+        // Nothing else shows afterwards that these invitations were for the group.
+        node.invites.remove(|_, invite| is_to_group(invite)).await?;
+    }
     let lifted = node.groups.delete(&domain, &name).await?;
     // Invitations that remain after a failure are refused too, so the result must not be lost.
     if let Err(error) = node.invites.remove(|_, invite| is_to_group(invite)).await {

@@ -148,11 +148,31 @@ impl AccountManager {
         .await
     }
 
+    /// Returns the names in a chunk that could have an account, each with the line of its row.
+    pub fn listed_names(&self, part: &ListPart<'_>) -> Vec<(usize, BareJid)> {
+        let rows =
+            Rows::new(part.csv, part.first_line).map(|row| self.read_row(row, part.has_keys));
+        let names = rows.filter_map(|row| Some((row.line, row.account.ok()?.jid)));
+        names
+            .filter(|(_, jid)| self.check_address(jid).is_ok() && self.is_internal(jid))
+            .collect()
+    }
+
     /// Imports one chunk of a list. A rejected row does not stop the import.
     pub async fn import_part(self: &Arc<Self>, part: ListPart<'_>) -> ImportReport {
+        self.import_except(part, &HashSet::new()).await
+    }
+
+    /// Like [`AccountManager::import_part`], without the rows on these lines.
+    pub async fn import_except(
+        self: &Arc<Self>,
+        part: ListPart<'_>,
+        lines: &HashSet<usize>,
+    ) -> ImportReport {
         let mut imported = ImportReport::default();
         let rows = Rows::new(part.csv, part.first_line);
         let mut left: Vec<ListedRow> = rows.map(|row| self.read_row(row, part.has_keys)).collect();
+        left.retain(|row| !lines.contains(&row.line));
         // Rows are written concurrently. A duplicate JID is deferred to a later pass, so that the
         // first row wins.
         while !left.is_empty() {
