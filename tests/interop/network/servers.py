@@ -70,6 +70,7 @@ limits.connections_per_address = "none"
 limits.offline_messages = 100000
 modules.register.enabled = true
 modules.register.registrations_per_address = "none"
+modules.register.networks = ["0.0.0.0/0", "::/0"]
 {uploads * ("upload.base_url" not in settings)}
 s2s.ca = "{lab.CA}"
 {settings.replace("DOMAIN", self.domain)}

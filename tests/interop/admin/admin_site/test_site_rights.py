@@ -4,7 +4,7 @@ import json
 import pytest
 from meerkat_tests.messages import archive, received, send
 from meerkat_tests.openapi import OPERATIONS
-from meerkat_tests.server import ADMIN, DOMAIN
+from meerkat_tests.server import ADMIN, DOMAIN, unique
 from meerkat_tests.waiting import eventually
 from meerkat_tests.xmpp import form, form_values
 from support.console import report
@@ -55,6 +55,17 @@ def test_other_commands_are_refused_and_audited_with_the_account(site, administr
 
     expected = [["account/banUser", "ok", "site", "127.0.0.1"], ["server/stop", "forbidden", "site", "127.0.0.1"]]
     eventually(lambda: newest() == expected, newest)
+
+
+def test_site_gives_no_group_an_existing_room(site, administrator):
+    name = unique("group")
+    room, group = f"{name}@conference.{DOMAIN}", {"domain": DOMAIN, "name": name}
+    site.call("muc/createInstantRoom", room=room, owner=site.account().jid)
+    for command in ("group/create", "group/setRoom"):
+        assert administrator.request(command, group | {"room": room}).json["code"] == "exists"
+        assert administrator.request(command, group | {"room": room, "takeOverRoom": True}).json["code"] == "notAllowed"
+        administrator.call(command, **group)
+    assert site.call("group/details", **group)["room"] is None
 
 
 def test_only_reported_messages_are_read_and_removed(site, administrator, log_in):

@@ -123,6 +123,29 @@ def test_directory_and_deletion_lift_no_limit_unannounced(slapd, start_server, s
     assert server.call("account/removeUser", user=f"romeo@{DOMAIN}")["liftedLimits"][0]["accounts"] == [f"romeo@{DOMAIN}"]
 
 
+def test_limit_of_a_directory_group_applies_before_the_next_synchronization(slapd, start_server, settings):
+    def limits(name):
+        return [one["reach"] for one in server.call("account/getUserDetails", user=f"{name}@{DOMAIN}").get("limits", [])]
+
+    server = start_server(settings(slapd.settings(filter="(!(title=gone))")))
+    synchronize(server)
+    server.call("group/setReach", domain=DOMAIN, name="Duel", reach="contacts")
+    for name in ("paris", "peter", "prince"):
+        slapd.change(person(name))
+    slapd.replace(f"cn=Duel,{GROUPS}", "memberUid", "romeo", "tybalt", "paris", "peter")
+    slapd.replace(dn_of("romeo"), "uid", "romeo", "montague")
+    assert all(logs_in(user(server, name)) for name in ("paris", "montague", "prince"))
+    server.call("account/provisionUser", user=f"peter@{DOMAIN}")
+    assert [limits(name) for name in ("paris", "montague", "peter", "prince")] == [["contacts"]] * 3 + [[]]
+
+    slapd.replace(dn_of("tybalt"), "title", "gone")
+    synchronize(server)
+    slapd.replace(dn_of("tybalt"), "title")
+    assert logs_in(user(server, "tybalt")) and limits("tybalt") == limits("montague") == ["contacts"]
+    contacts = server.call("roster/listContacts", user=f"paris@{DOMAIN}")
+    assert [one["jid"] for one in contacts] == [f"peter@{DOMAIN}", f"romeo@{DOMAIN}"]
+
+
 def test_user_without_an_entry_leaves_all_groups_until_it_returns(slapd, start_server, settings, log_in):
     def group_size(name):
         return server.call("group/details", domain=DOMAIN, name=name)["size"]

@@ -27,7 +27,8 @@ async def doctor_finds_a_room_that_a_group_cannot_join():
     owner, _ = await create_accounts(server, 2)
     room = f"--room family@conference.{server.domain}"
     await server.ctl(f"muc createInstantRoom {room} --owner {owner} --set maxusers=1")
-    has(await server.ctl(f"group create --domain {server.domain} --name Family --everyone {room}"), "at most 1 occupant")
+    has(await server.ctl(f"group create --domain {server.domain} --name Family --everyone {room} --take-over-room"),
+        "at most 1 occupant")
     has(*await server.findings("groups"), "warning", "occupant limit of 1")
     for change, seen in (("changeRoomConfiguration --set maxusers=2", "ok: groups: 1"),
                          ("changeRoomConfiguration --set passwordprotectedroom=1 --set roomsecret=mask", "has a password"),

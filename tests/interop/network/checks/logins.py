@@ -148,7 +148,7 @@ async def tokens_rotate_and_end():
         await server.ctl(f"account {words} --user {phone.jid}")
         has(await phone.by_token(), condition)
     token = phone.token
-    await phone.wire.register(phone.user)
+    await server.ctl(f"account registerUser --domain {server.domain} --username {phone.user} --password secret")
     await phone.by_password()
     has(await phone.by_token(token), EXPIRED)
 
