@@ -19,14 +19,13 @@ pub const CHECK: &str = "authentication";
 
 /// A backend that checks credentials outside this server, such as LDAP, HTTP or JWT.
 pub trait Authenticator: Send + Sync {
-    /// Verifies a secret, and returns `None` if it is wrong. If `user` is `None`, the secret itself
-    /// must identify the user.
+    /// Verifies a secret. If `user` is `None`, the secret itself must identify the user.
     fn verify<'a>(
         &'a self,
         user: Option<&'a str>,
         domain: &'a str,
         secret: &'a str,
-    ) -> StoreFut<'a, Option<VerifiedIdentity>>;
+    ) -> StoreFut<'a, Result<VerifiedIdentity, BadSecret>>;
 
     /// Looks up a user without a secret.
     fn look_up<'a>(&'a self, _user: &'a str, _domain: &'a str) -> StoreFut<'a, UserStatus> {
@@ -54,6 +53,15 @@ pub trait Authenticator: Send + Sync {
     fn provider(&self) -> Option<&dyn OpenIdProvider> {
         None
     }
+}
+
+/// The reason why a backend refuses a secret.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum BadSecret {
+    /// It may be a guess.
+    Wrong,
+    /// It is authentic, and so does not count as a failed login (RFC 6120 section 6.5.3).
+    Expired,
 }
 
 /// A backend's knowledge of a name. A user has a subject if the backend has stable IDs.

@@ -1,5 +1,5 @@
-//! The interface to an OpenID provider. An error means an outage. A refusal is `None`, and the
-//! implementation logs its reason.
+//! The interface to an OpenID provider. An error means an outage. The implementation logs the
+//! reason of a refusal.
 
 use meerkat_base::finding::Finding;
 use meerkat_base::future::Fut;
@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
 
 use crate::StoreFut;
+use crate::authenticator::BadSecret;
 
 /// The client's side of the authorization code flow (OpenID Connect Core section 3.1).
 pub trait OpenIdProvider: Send + Sync {
@@ -15,14 +16,18 @@ pub trait OpenIdProvider: Send + Sync {
     fn authorization_url<'a>(&'a self, flow: &'a Flow) -> StoreFut<'a, String>;
 
     /// Exchanges an authorization code, and verifies the ID token.
-    fn redeem<'a>(&'a self, flow: &'a Flow, code: &'a str) -> StoreFut<'a, Option<ProviderUser>>;
+    fn redeem<'a>(
+        &'a self,
+        flow: &'a Flow,
+        code: &'a str,
+    ) -> StoreFut<'a, Result<ProviderUser, BadSecret>>;
 
     /// Verifies an access token that is a JWT.
     fn verify_access_token<'a>(
         &'a self,
         token: &'a str,
         domain: &'a str,
-    ) -> StoreFut<'a, Option<ProviderUser>>;
+    ) -> StoreFut<'a, Result<ProviderUser, BadSecret>>;
 
     /// Reads the provider's metadata and keys, and checks the client's credentials.
     fn probe_client(&self, redirect_uri: String) -> Fut<'_, Vec<Finding>>;

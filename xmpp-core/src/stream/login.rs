@@ -198,15 +198,18 @@ impl Attempt {
             Ok((account, data)) => return Ok(self.succeed(account, &data, core)),
             Err(error) => error,
         };
-        if self.exchange.mechanism() != Mechanism::OAuthBearer || error != AuthError::WrongPassword
-        {
+        let is_invalid = matches!(
+            error,
+            AuthError::WrongPassword | AuthError::CredentialsExpired
+        );
+        if self.exchange.mechanism() != Mechanism::OAuthBearer || !is_invalid {
             return self.fail(error, core);
         }
-        self.refuse_bearer(core)
+        self.refuse_bearer(error, core)
     }
 
-    fn refuse_bearer(mut self, core: &mut Core) -> Transition {
-        self.refusal = Some(AuthError::WrongPassword);
+    fn refuse_bearer(mut self, error: AuthError, core: &mut Core) -> Transition {
+        self.refusal = Some(error);
         let provider = core.settings.hosts.openid_provider(&self.auth.host.name);
         let challenge = oauthbearer::invalid_token(provider);
         self.step(Step::Challenge(challenge), core)
@@ -232,7 +235,7 @@ impl Attempt {
         };
         match question {
             Ok(Action::VerifyBearer { token, .. }) if token.as_str().is_empty() => {
-                self.refuse_bearer(core)
+                self.refuse_bearer(AuthError::WrongPassword, core)
             }
             Ok(action) => {
                 core.act(action);

@@ -12,6 +12,7 @@ use axum::http::header::ORIGIN;
 use axum::http::request::Parts;
 use meerkat_admin::password::Password;
 use meerkat_admin::{Caller, HttpLogin, IdempotencyKey, Interface, Refusal};
+use meerkat_services::accounts::AccountError;
 use meerkat_services::admin_tokens;
 use meerkat_transport::http::client_address;
 use sha2::{Digest, Sha256};
@@ -110,12 +111,11 @@ impl AdminSite {
         let state = format!("{stored_keys} {:?}", proved.recoveries);
         let credentials = ["account", jid.as_str(), &state, password.as_str()];
         if !self.passwords.contains(&credentials) {
-            match node
-                .directory
-                .check_password(jid, password.as_str())
-                .await
-                .map_err(Refusal::from)
-            {
+            let checked = node.directory.check_password(jid, password.as_str()).await;
+            if checked == Err(AccountError::Expired) {
+                return Err(AuthFailure::Wrong);
+            }
+            match checked.map_err(Refusal::from) {
                 Ok(true) => self.passwords.insert(&credentials),
                 Err(refusal) if refusal.is_temporary() => {
                     return Err(AuthFailure::Unavailable(refusal));

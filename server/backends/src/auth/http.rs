@@ -11,7 +11,9 @@ use meerkat_base::finding::Finding;
 use meerkat_base::future::Fut;
 use meerkat_config::{AuthBackend, HttpAuthMethod, HttpAuthSettings};
 use meerkat_net::http_client::{FORM, HttpClient, HttpError, form};
-use meerkat_storage::authenticator::{Authenticator, CHECK, UserStatus, VerifiedIdentity};
+use meerkat_storage::authenticator::{
+    Authenticator, BadSecret, CHECK, UserStatus, VerifiedIdentity,
+};
 use meerkat_storage::{StoreError, StoreFut};
 
 use super::AuthenticatorError;
@@ -157,16 +159,19 @@ impl Authenticator for HttpAuth {
         user: Option<&'a str>,
         domain: &'a str,
         secret: &'a str,
-    ) -> StoreFut<'a, Option<VerifiedIdentity>> {
+    ) -> StoreFut<'a, Result<VerifiedIdentity, BadSecret>> {
         Box::pin(async move {
-            let Some(user) = user else { return Ok(None) };
+            let Some(user) = user else {
+                return Ok(Err(BadSecret::Wrong));
+            };
             let reply = self
                 .request(
                     CHECK_PASSWORD,
                     &[("user", user), ("server", domain), ("pass", secret)],
                 )
                 .await?;
-            Ok(VerifiedIdentity::by_password(user, domain).filter(|_| reply == Reply::Yes))
+            let identity = VerifiedIdentity::by_password(user, domain);
+            Ok((identity.filter(|_| reply == Reply::Yes)).ok_or(BadSecret::Wrong))
         })
     }
 

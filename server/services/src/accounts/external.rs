@@ -11,7 +11,9 @@ use lru::LruCache;
 use meerkat_base::refresh::{RefreshKind, RefreshTracker};
 use meerkat_base::time::Millis;
 use meerkat_config::AuthBackend;
-use meerkat_storage::authenticator::{Authenticator, Listing, UserStatus, VerifiedIdentity};
+use meerkat_storage::authenticator::{
+    Authenticator, BadSecret, Listing, UserStatus, VerifiedIdentity,
+};
 use meerkat_storage::openid::{OpenIdProvider, Subject};
 use meerkat_storage::{StoreError, StoreFut};
 use parking_lot::Mutex;
@@ -115,13 +117,12 @@ impl AccountManager {
         let Some(external) = self.external(domain) else {
             return Ok(None);
         };
-        let identified = external
-            .request(external.authenticator.verify(user, domain, secret))
-            .await?
+        let verified = external.request(external.authenticator.verify(user, domain, secret));
+        let identified = match verified.await? {
             // A token can name any account.
-            .filter(|identified| self.is_external(&identified.account));
-        let Some(identified) = identified else {
-            return Ok(None);
+            Ok(identified) if self.is_external(&identified.account) => identified,
+            Ok(_) | Err(BadSecret::Wrong) => return Ok(None),
+            Err(BadSecret::Expired) => return Err(AccountError::Expired),
         };
         if !self.ensure_row(&identified.account).await? {
             return Err(AccountError::Banned(identified.account));
@@ -129,7 +130,7 @@ impl AccountManager {
         // A token from before a release must not bind the account again.
         let (account, issued) = (&identified.account, identified.issued);
         if !self.outlives_recovery(account, issued).await? {
-            return Ok(None);
+            return Err(AccountError::Expired);
         }
         if !self.admit(account, identified.subject.as_ref()).await? {
             return Err(AccountError::OtherPerson(identified.account));

@@ -77,6 +77,9 @@ pub enum AccountError {
     /// The secret is correct, but the backend has given the account's name to another person.
     #[error("the account {0} belongs to another person; see `meerkatctl account releaseSignIn`")]
     OtherPerson(BareJid),
+    /// The secret is authentic, but no longer valid.
+    #[error("the password or token has expired")]
+    Expired,
     /// An external authentication backend manages the domain's passwords.
     #[error("the passwords of {0} are managed by an external backend and cannot be set here")]
     ExternallyManaged(String),

@@ -120,7 +120,7 @@ impl Devices {
     }
 
     /// Verifies a token, and also returns the server's proof. It always takes one read and two
-    /// comparisons, even for an unknown device.
+    /// comparisons, even for an unknown device. Only an authentic token counts as expired.
     pub async fn verify(
         &self,
         account: &BareJid,
@@ -132,11 +132,11 @@ impl Devices {
         let proves =
             |nonce: &str| proof.verify(&self.token(account, mark, mechanism.name(), nonce));
         if self.config.load().allows_anonymous(account.domain()) {
-            let answer = proves("").filter(|_| !router.cluster().find(account).is_empty());
-            return Ok((
-                Proof::Secret(Grant::default()),
-                answer.ok_or(AuthError::CredentialsExpired)?,
-            ));
+            let answer = proves("").ok_or(AuthError::WrongPassword)?;
+            if router.cluster().find(account).is_empty() {
+                return Err(AuthError::CredentialsExpired);
+            }
+            return Ok((Proof::Secret(Grant::default()), answer));
         }
         let item = router
             .store()
@@ -152,9 +152,7 @@ impl Devices {
                 .clone()
                 .zip(proves(token.as_ref().map_or("", |token| &token.nonce)))
         });
-        let (item, (token, answer)) = item
-            .zip(next.or(current))
-            .ok_or(AuthError::CredentialsExpired)?;
+        let (item, (token, answer)) = item.zip(next.or(current)).ok_or(AuthError::WrongPassword)?;
         let backend = self.config.load().account_backend(account);
         let issued = self.issued(account, item.owner, backend).await;
         let issued = issued.map_err(|_| AuthError::Unavailable)?;

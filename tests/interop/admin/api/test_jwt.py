@@ -4,9 +4,11 @@ import time
 
 import pytest
 from meerkat_tests.server import DOMAIN, OTHER_DOMAIN, SUBDOMAIN, Account, Server
+from meerkat_tests.waiting import eventually
 from support.clusters import running_cluster
 from support.graphql import as_user
-from support.logins import bearer, logged, logs_in, signed_jwt
+from support.logins import bearer, condition, device_token, logged, logs_in, signed_jwt, token_logs_in
+from support.openid import Visitor
 
 GENERAL, OWN = "the secret of most domains", "the secret of one domain"
 JWT = {"directory": "jwt", "jwt": {"secret": GENERAL}}
@@ -61,6 +63,28 @@ def test_each_domain_needs_a_usable_key(tmp_path, hosts, own, error):
     done = subprocess.run([server.program, "--check", "--config", server.config, "--data", server.data],
                           capture_output=True, text=True)
     assert f" {error}: " in done.stderr if error else done.returncode == 0
+
+
+def holder(server, name="ann", domain=DOMAIN, secret=GENERAL, **claims):
+    return Account(server, f"{name}@{domain}", signed_jwt(secret, {"sub": name, "exp": int(time.time()) + 600, **claims}))
+
+
+def test_an_expired_token_is_no_failed_login(start_server):
+    server = start_server({"auth": JWT | {"failed_logins_per_address": 2}})
+    for name in ("ann", "bob", "eve"):
+        expired = holder(server, name, exp=1)
+        assert [condition(expired, mechanism) for mechanism in ("PLAIN", "OAUTHBEARER")] == ["credentials-expired"] * 2
+        assert as_user(expired).query("session.countResources").rejection == (401, "wrong_credentials")
+        assert Visitor(server).post("login", user=name, password=expired.password).status == 403
+        assert not server.call("account/checkPassword", user=expired.jid, password=expired.password)["correct"]
+    phones = [holder(server, name, exp=time.time() + 2) for name in ("ann", "bob", "eve")]
+    for phone, token in [(phone, device_token(phone)) for phone in phones]:
+        eventually(lambda phone=phone, token=token: not token_logs_in(phone, token), "the expiry of the login token")
+    assert logs_in(holder(server, "zoe"))
+
+    for name in ("ann", "bob"):
+        assert condition(holder(server, name, secret="a guess", exp=1)) == "not-authorized"
+    assert condition(holder(server, "zoe")) == "temporary-auth-failure"
 
 
 def check_recovery(server, other):

@@ -1,24 +1,19 @@
 """An account belongs to a person's stable ID, with a real OpenLDAP, with JWTs and with an OpenID provider."""
 
-import base64
-import hmac
 import sqlite3
 import time
 from contextlib import closing
 
 import pytest
 from meerkat_tests.server import ADMIN, DOMAIN, Account
-from meerkat_tests.stream import name
 from support.clusters import start_cluster, storage
 from support.directories import PASSWORD, Slapd, dn_of, group, person
-from support.logins import finding, logged, logs_in, on_stream, signed_jwt
+from support.logins import device_token, finding, logged, logs_in, signed_jwt, token_logs_in
 from support.openid import Provider, Visitor
 
 STAFF = ["jsmith", "juliet", "romeo", "nurse", "admin"]
 CONFLICT = "belongs to another person"
 CHECK = f"directory {DOMAIN}"
-FAST = "xmlns='urn:xmpp:fast:0'"
-TOKEN_MECHANISM = "HT-SHA-256-NONE"
 
 
 def directory(folder, *names):
@@ -49,26 +44,6 @@ def restart(server, settings):
     server.stop()
     server.configure(settings)
     server.start()
-
-
-def authenticate(account, mechanism, response, request):
-    encoded = base64.b64encode(response).decode()
-    xml = (
-        f"<authenticate xmlns='urn:xmpp:sasl:2' mechanism='{mechanism}'><initial-response>{encoded}</initial-response>"
-        f"<user-agent id='phone'/>{request}</authenticate>"
-    )
-    return on_stream(account.server, lambda stream: stream.exchange(xml))
-
-
-def device_token(account):
-    request = f"<request-token {FAST} mechanism='{TOKEN_MECHANISM}'/>"
-    success = authenticate(account, "PLAIN", f"\0{account.user}\0{account.password}".encode(), request)
-    return success.find("{*}token").get("token")
-
-
-def token_logs_in(account, token):
-    response = f"{account.user}\0".encode() + hmac.digest(token.encode(), b"Initiator", "sha256")
-    return name(authenticate(account, TOKEN_MECHANISM, response, f"<fast {FAST}/>")) == "success"
 
 
 def test_a_reused_username_gets_no_account_until_it_is_released(slapd, start_server, settings, log_in):

@@ -16,6 +16,8 @@ from meerkat_tests.waiting import TIMEOUT, eventually
 
 TESTS = Path(__file__).parents[3]
 SASL = "xmlns='urn:ietf:params:xml:ns:xmpp-sasl'"
+FAST = "xmlns='urn:xmpp:fast:0'"
+TOKEN_MECHANISM = "HT-SHA-256-NONE"
 
 
 def installed(program):
@@ -43,6 +45,40 @@ def logs_in(account, server=None):
         assert "temporary" not in str(refusal)
         return False
     return True
+
+
+def authenticate(account, mechanism, response, request):
+    encoded = base64.b64encode(response).decode()
+    xml = (
+        f"<authenticate xmlns='urn:xmpp:sasl:2' mechanism='{mechanism}'><initial-response>{encoded}</initial-response>"
+        f"<user-agent id='phone'/>{request}</authenticate>"
+    )
+    return on_stream(account.server, lambda stream: stream.exchange(xml))
+
+
+def device_token(account):
+    request = f"<request-token {FAST} mechanism='{TOKEN_MECHANISM}'/>"
+    success = authenticate(account, "PLAIN", f"\0{account.user}\0{account.password}".encode(), request)
+    return success.find("{*}token").get("token")
+
+
+def token_logs_in(account, token):
+    response = f"{account.user}\0".encode() + hmac.digest(token.encode(), b"Initiator", "sha256")
+    return name(authenticate(account, TOKEN_MECHANISM, response, f"<fast {FAST}/>")) == "success"
+
+
+def condition(account, mechanism="PLAIN"):
+    """Returns "success", or the SASL condition with which the account's password is refused."""
+
+    async def log_in(stream):
+        plain, token = f"\0{account.user}\0{account.password}", f"n,,\1auth=Bearer {account.password}\1\1"
+        message = base64.b64encode((plain if mechanism == "PLAIN" else token).encode()).decode()
+        answer = await stream.exchange(f"<auth {SASL} mechanism='{mechanism}'>{message}</auth>")
+        if name(answer) == "challenge":
+            answer = await stream.exchange(f"<response {SASL}>AQ==</response>")
+        return name(answer[0] if name(answer) == "failure" else answer)
+
+    return on_stream(account.server, log_in, account.domain)
 
 
 def signed_jwt(secret, claims):

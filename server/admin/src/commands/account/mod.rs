@@ -544,11 +544,11 @@ async fn change_password(
 
 async fn check_password(admin: &Admin, arguments: CheckPassword) -> Result<PasswordCheck, Refusal> {
     let jid = args::account(&arguments.user)?;
-    let correct = admin
-        .node
-        .directory
-        .check_password(&jid, required(&arguments.password)?)
-        .await?;
+    let (directory, password) = (&admin.node.directory, required(&arguments.password)?);
+    let correct = match directory.check_password(&jid, password).await {
+        Err(AccountError::Expired) => false,
+        checked => checked?,
+    };
     let message = if correct {
         format!("This is the password of {jid}")
     } else if admin.node.config().uses_single_sign_on(&jid) {

@@ -15,7 +15,7 @@ use meerkat_base::finding::Finding;
 use meerkat_base::future::Fut;
 use meerkat_config::{AuthBackend, Config, DomainJwt, JwtSettings};
 use meerkat_net::http_client::HttpClient;
-use meerkat_storage::authenticator::{Authenticator, CHECK, VerifiedIdentity};
+use meerkat_storage::authenticator::{Authenticator, BadSecret, CHECK, VerifiedIdentity};
 use meerkat_storage::{StoreError, StoreFut};
 
 use super::AuthenticatorError;
@@ -119,7 +119,7 @@ impl Authenticator for Jwt {
         user: Option<&'a str>,
         domain: &'a str,
         secret: &'a str,
-    ) -> StoreFut<'a, Option<VerifiedIdentity>> {
+    ) -> StoreFut<'a, Result<VerifiedIdentity, BadSecret>> {
         Box::pin(async move {
             let issuer = self.by_domain.get(domain).unwrap_or(&self.general);
             let identified = match Token::parse(secret) {
@@ -133,7 +133,7 @@ impl Authenticator for Jwt {
             });
             Ok(identified
                 .inspect_err(|reason| tracing::info!(user, domain, %reason, "JWT rejected"))
-                .ok())
+                .map_err(BadSecret::from))
         })
     }
 

@@ -8,7 +8,7 @@ use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use jsonwebtoken::{Algorithm, DecodingKey};
 use meerkat_config::{EmailVerification, JwtSettings};
-use meerkat_storage::authenticator::VerifiedIdentity;
+use meerkat_storage::authenticator::{BadSecret, VerifiedIdentity};
 use serde_json::Value;
 use xmpp_core::BareJid;
 use xmpp_core::jid::escape_localpart;
@@ -69,6 +69,15 @@ pub enum Rejection {
     EmailUnverified,
     #[error("email_verified is missing; see auth.jwt.email_verification")]
     EmailVerificationMissing,
+}
+
+impl From<Rejection> for BadSecret {
+    fn from(rejection: Rejection) -> BadSecret {
+        match rejection {
+            Rejection::Expired => BadSecret::Expired,
+            _ => BadSecret::Wrong,
+        }
+    }
 }
 
 impl<'a> Token<'a> {

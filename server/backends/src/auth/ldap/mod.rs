@@ -22,7 +22,9 @@ use meerkat_base::task::Task;
 use meerkat_config::{AuthBackend, LdapSettings, Uri};
 use meerkat_net::http_client::happy_eyeballs::{connect, race};
 use meerkat_net::http_client::{AddressPolicy, tls_config};
-use meerkat_storage::authenticator::{Authenticator, Listing, UserStatus, VerifiedIdentity};
+use meerkat_storage::authenticator::{
+    Authenticator, BadSecret, Listing, UserStatus, VerifiedIdentity,
+};
 use meerkat_storage::openid::Subject;
 use meerkat_storage::{StoreError, StoreFut};
 use rustls::ClientConfig;
@@ -36,6 +38,9 @@ use super::AuthenticatorError;
 /// appendix A): constraintViolation (returned for a lockout), noSuchObject,
 /// inappropriateAuthentication, invalidCredentials, unwillingToPerform.
 const REFUSALS: [u32; 5] = [19, 32, 48, 49, 53];
+/// The parts of a refused bind's message with which Active Directory (password expired, password
+/// must be changed, account expired) and 389 Directory Server confirm the password.
+const EXPIRY_MESSAGES: [&str; 4] = ["data 532,", "data 773,", "data 701,", "password expired"];
 
 pub struct Ldap {
     settings: LdapSettings,
@@ -47,7 +52,7 @@ enum Outcome {
     Accepted(Option<Subject>),
     Unknown,
     Disabled(Option<Subject>),
-    WrongPassword,
+    Refused(BadSecret),
 }
 
 impl Ldap {
@@ -190,8 +195,12 @@ impl Ldap {
         let dn = entry.map_or_else(|| format!("{attribute}=-,{base}"), |entry| entry.dn);
         let bound = ldap.simple_bind(&dn, password).await?;
         let _ = ldap.unbind().await;
+        let has_expired = EXPIRY_MESSAGES.iter().any(|it| bound.text.contains(it));
         match outcome {
-            Outcome::Accepted(_) if REFUSALS.contains(&bound.rc) => Ok(Outcome::WrongPassword),
+            _ if has_expired => Ok(Outcome::Refused(BadSecret::Expired)),
+            Outcome::Accepted(_) if REFUSALS.contains(&bound.rc) => {
+                Ok(Outcome::Refused(BadSecret::Wrong))
+            }
             Outcome::Accepted(_) => bound.success().map(|_| outcome),
             refused => Ok(refused),
         }
@@ -231,11 +240,11 @@ impl Authenticator for Ldap {
         user: Option<&'a str>,
         domain: &'a str,
         secret: &'a str,
-    ) -> StoreFut<'a, Option<VerifiedIdentity>> {
+    ) -> StoreFut<'a, Result<VerifiedIdentity, BadSecret>> {
         Box::pin(async move {
             // A bind without a password succeeds (RFC 4513 section 5.1.2).
             let Some(user) = user.filter(|_| !secret.is_empty()) else {
-                return Ok(None);
+                return Ok(Err(BadSecret::Wrong));
             };
             let outcome = self
                 .check(user, domain, Some(secret))
@@ -244,10 +253,12 @@ impl Authenticator for Ldap {
             if let Outcome::Disabled(_) = outcome {
                 tracing::info!(user, domain, "login rejected: the LDAP entry is disabled");
             }
-            let Outcome::Accepted(subject) = outcome else {
-                return Ok(None);
+            let subject = match outcome {
+                Outcome::Accepted(subject) => subject,
+                Outcome::Refused(reason) => return Ok(Err(reason)),
+                Outcome::Unknown | Outcome::Disabled(_) => return Ok(Err(BadSecret::Wrong)),
             };
-            let identity = VerifiedIdentity::by_password(user, domain);
+            let identity = VerifiedIdentity::by_password(user, domain).ok_or(BadSecret::Wrong);
             Ok(identity.map(|it| VerifiedIdentity { subject, ..it }))
         })
     }
@@ -258,7 +269,7 @@ impl Authenticator for Ldap {
             Ok(match outcome {
                 Outcome::Accepted(subject) => UserStatus::Active(subject),
                 Outcome::Disabled(subject) => UserStatus::Disabled(subject),
-                Outcome::Unknown | Outcome::WrongPassword => UserStatus::Unknown,
+                Outcome::Unknown | Outcome::Refused(_) => UserStatus::Unknown,
             })
         })
     }

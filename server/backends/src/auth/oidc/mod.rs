@@ -20,7 +20,7 @@ use meerkat_base::future::Fut;
 use meerkat_base::refresh::{RefreshKind, RefreshTracker};
 use meerkat_config::{AuthBackend, Domain, JwtSettings, OidcSettings};
 use meerkat_net::http_client::{HttpClient, form};
-use meerkat_storage::authenticator::{Authenticator, VerifiedIdentity};
+use meerkat_storage::authenticator::{Authenticator, BadSecret, VerifiedIdentity};
 use meerkat_storage::openid::{Flow, OpenIdProvider, ProviderUser};
 use meerkat_storage::{StoreError, StoreFut};
 use serde_json::Value;
@@ -235,7 +235,11 @@ impl OpenIdProvider for Oidc {
         })
     }
 
-    fn redeem<'a>(&'a self, flow: &'a Flow, code: &'a str) -> StoreFut<'a, Option<ProviderUser>> {
+    fn redeem<'a>(
+        &'a self,
+        flow: &'a Flow,
+        code: &'a str,
+    ) -> StoreFut<'a, Result<ProviderUser, BadSecret>> {
         Box::pin(async move { logged(self.user_of_code(flow, code).await, &flow.domain) })
     }
 
@@ -243,7 +247,7 @@ impl OpenIdProvider for Oidc {
         &'a self,
         token: &'a str,
         domain: &'a str,
-    ) -> StoreFut<'a, Option<ProviderUser>> {
+    ) -> StoreFut<'a, Result<ProviderUser, BadSecret>> {
         Box::pin(async move { logged(self.user_of_token(token, domain).await, domain) })
     }
 
@@ -258,8 +262,8 @@ impl Authenticator for Oidc {
         _: Option<&'a str>,
         _: &'a str,
         _: &'a str,
-    ) -> StoreFut<'a, Option<VerifiedIdentity>> {
-        Box::pin(std::future::ready(Ok(None)))
+    ) -> StoreFut<'a, Result<VerifiedIdentity, BadSecret>> {
+        Box::pin(std::future::ready(Ok(Err(BadSecret::Wrong))))
     }
 
     fn provider(&self) -> Option<&dyn OpenIdProvider> {
@@ -270,13 +274,20 @@ impl Authenticator for Oidc {
 fn logged(
     outcome: Result<ProviderUser, Refusal>,
     domain: &str,
-) -> Result<Option<ProviderUser>, StoreError> {
+) -> Result<Result<ProviderUser, BadSecret>, StoreError> {
     match outcome {
-        Ok(user) => Ok(Some(user)),
+        Ok(user) => Ok(Ok(user)),
         Err(Refusal::Outage(outage)) => Err(outage.into()),
         Err(reason) => {
             tracing::info!(domain, %reason, "sign-in rejected");
-            Ok(None)
+            Ok(Err(match &reason {
+                Refusal::User(_, cause)
+                    if matches!(**cause, Refusal::Token(Rejection::Expired)) =>
+                {
+                    BadSecret::Expired
+                }
+                _ => BadSecret::Wrong,
+            }))
         }
     }
 }

@@ -28,7 +28,7 @@ impl Access {
             let verified = (self.directory).query_provider(domain, |provider| {
                 provider.verify_access_token(token, domain)
             });
-            let user = verified.await?.ok_or(SignInError::Wrong)?;
+            let user = verified.await??;
             let admitted = self.admit(&user).await;
             admitted.inspect_err(|reason| log_rejection(&user, reason))?;
             Ok(user)

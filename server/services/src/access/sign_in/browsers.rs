@@ -55,7 +55,7 @@ impl Access {
         Box::pin(async move {
             let redeemed =
                 (self.directory).query_provider(&flow.domain, |it| it.redeem(flow, code));
-            let user = redeemed.await?.ok_or(SignInError::Wrong)?;
+            let user = redeemed.await??;
             // This token was issued just now, whatever the provider's clock shows.
             let user = ProviderUser {
                 issued: None,

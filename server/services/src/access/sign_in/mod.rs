@@ -15,6 +15,7 @@ use bytes::Bytes;
 use meerkat_base::time::Millis;
 use meerkat_config::{AuthBackend, Config};
 use meerkat_router::Router;
+use meerkat_storage::authenticator::BadSecret;
 use meerkat_storage::push::PushRecord;
 use meerkat_storage::records::{Collection, decode, encode};
 use meerkat_storage::{Account, AccountNumber, Capability, StoreError};
@@ -86,6 +87,15 @@ pub enum SignInError {
 impl From<StoreError> for SignInError {
     fn from(error: StoreError) -> SignInError {
         SignInError::Account(error.into())
+    }
+}
+
+impl From<BadSecret> for SignInError {
+    fn from(reason: BadSecret) -> SignInError {
+        match reason {
+            BadSecret::Wrong => SignInError::Wrong,
+            BadSecret::Expired => SignInError::Account(AccountError::Expired),
+        }
     }
 }
 

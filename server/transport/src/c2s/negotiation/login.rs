@@ -93,6 +93,7 @@ impl Negotiator {
                 AccountError::Banned(_) | AccountError::OtherPerson(_) => {
                     AuthError::AccountDisabled
                 }
+                AccountError::Expired => AuthError::CredentialsExpired,
                 _ => AuthError::Unavailable,
             })?
             .ok_or(AuthError::WrongPassword)?;
@@ -135,11 +136,13 @@ impl Negotiator {
             .devices
             .verify(&account, &mark, mechanism, proof)
             .await;
-        if let Err(AuthError::CredentialsExpired) = verified {
+        if let Err(AuthError::WrongPassword) = verified {
             self.c2s
                 .admission
                 .failed_login(self.peer.ip(), Some(&device))
                 .await;
+            // An unknown token is usually a revoked one, so the client should use its password.
+            return Err(AuthError::CredentialsExpired);
         }
         let (proof, answer) = verified?;
         self.login.proof = Some(proof);

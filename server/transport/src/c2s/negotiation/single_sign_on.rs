@@ -2,6 +2,7 @@
 
 use meerkat_base::random::random_bytes;
 use meerkat_services::access::sign_in::SignInError;
+use meerkat_services::accounts::AccountError;
 use meerkat_services::devices::{Grant, Proof};
 use xmpp_core::BareJid;
 use xmpp_core::sasl::{AuthError, Mechanism, Password, ScramHash};
@@ -69,6 +70,9 @@ impl Negotiator {
         let verified = (self.c2s.access).verify_access_token(token.as_str(), domain.domain());
         let user = verified.await.map_err(|error| match error {
             SignInError::Banned => AuthError::AccountDisabled,
+            SignInError::Recovered | SignInError::Account(AccountError::Expired) => {
+                AuthError::CredentialsExpired
+            }
             SignInError::Upgrading | SignInError::Account(_) => AuthError::Unavailable,
             _ => AuthError::WrongPassword,
         })?;

@@ -73,6 +73,7 @@ impl PageError {
             | SignIn(
                 SignInError::Wrong
                 | SignInError::Recovered
+                | SignInError::Account(AccountError::Expired)
                 | SignInError::OtherBackend
                 | SignInError::NoBindings,
             ) => (StatusCode::FORBIDDEN, "signInRefused"),
@@ -113,7 +114,11 @@ impl PageError {
 
     /// Returns whether the error counts towards the limits on failed logins.
     pub fn is_failed_login(&self) -> bool {
-        matches!(self.describe().1, "signInExpired" | "signInRefused")
+        let has_expired = matches!(
+            self,
+            PageError::SignIn(SignInError::Account(AccountError::Expired))
+        );
+        !has_expired && matches!(self.describe().1, "signInExpired" | "signInRefused")
     }
 }
 
