@@ -13,7 +13,8 @@ use xmpp_core::BareJid;
 
 use super::Access;
 use super::check::{NO_PASSWORD, count_recoveries};
-use crate::accounts::AccountError;
+use super::sign_in::last_recovery;
+use crate::accounts::{AccountError, names};
 
 /// The CAs of clients, which follow their files.
 #[derive(Default)]
@@ -54,10 +55,17 @@ impl Access {
                 let secret = secrets.by_hash.first();
                 salt = Some(SaltDigest::of(secret.map_or(NO_PASSWORD, |it| &it.salt)));
             }
+            // The count is read first, so that a recovery during this check ends the session.
+            let recoveries = count_recoveries(&router, account.number).await?;
+            let recovered = last_recovery(&router, account.number).await?;
+            let deleted = names::last_deletion(&router, jid).await?;
+            if Some(certificate.begins.saturating_mul(1000)) < recovered.max(deleted) {
+                return Err(AccountError::Expired);
+            }
             Ok(Credentials {
                 salt,
                 account: Some(account.number),
-                recoveries: Some(count_recoveries(&router, account.number).await?),
+                recoveries: Some(recoveries),
                 certificate: Some(certificate),
                 ..Credentials::default()
             })

@@ -18,6 +18,8 @@ static TOMBSTONES: Table<Millis> =
 /// The deleted names that other servers may know. These cannot tell the next holder from the former
 /// one, so the names never expire. See [`shard`].
 static FEDERATED: Table<()> = Table::new("names", "federated name");
+/// Like tombstones, for client certificates. They never expire, because a certificate need not.
+static DELETIONS: Table<Millis> = Table::new("names", "certificate cutoff");
 /// The time in a tombstone that never expires. A provider's user keeps the name after the account
 /// is deleted, and the provider can give it to another user at any time.
 const PERMANENT: Millis = Millis::MAX;
@@ -95,6 +97,33 @@ pub(super) async fn keep_deleted(
         }
         stored => stored.map(drop),
     }
+}
+
+/// Records the deletion of an account that may have client certificates, which would otherwise log
+/// in to the name's next account.
+pub(super) async fn end_certificates(
+    router: &Router,
+    config: &Config,
+    jid: &BareJid,
+) -> Result<(), StoreError> {
+    let may_have_any =
+        config.auth.certificates.ca.is_some() && !config.allows_anonymous(jid.domain());
+    if may_have_any && router.store().account(jid).await?.is_some() {
+        let ((table, key), now) = (shard(&DELETIONS, jid), router.now());
+        table.replace(router, &key, Some(&now)).await?;
+    }
+    Ok(())
+}
+
+/// Returns the time at which the name's previous account was deleted, if it is known.
+pub(crate) async fn last_deletion(
+    router: &Router,
+    jid: &BareJid,
+) -> Result<Option<Millis>, StoreError> {
+    let (store, (table, key)) = (router.store(), shard(&DELETIONS, jid));
+    let tombstone = TOMBSTONES.read(store, &key).await?;
+    let recorded = table.read(store, &key).await?;
+    Ok(recorded.max(tombstone.filter(|time| *time != PERMANENT)))
 }
 
 /// Deletes the tombstones that are older than `modules.register.keep_deleted_days`.

@@ -1,5 +1,8 @@
 //! A CA for client certificates, with its files.
 
+use std::time::Duration;
+
+use meerkat_base::time::Millis;
 use rcgen::{
     BasicConstraints, Certificate, CertificateParams, CertificateRevocationListParams, DnType,
     IsCa, Issuer, KeyIdMethod, KeyPair, RevokedCertParams, SerialNumber, date_time_ymd,
@@ -31,7 +34,7 @@ impl Authority {
         authority
     }
 
-    pub fn issue(&self, common_name: &str, number: usize) -> Certificate {
+    pub fn issue(&self, common_name: &str, number: usize, now: Millis) -> Certificate {
         let (mut parameters, key) = (
             CertificateParams::default(),
             KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).expect("a key"),
@@ -39,6 +42,7 @@ impl Authority {
         parameters
             .distinguished_name
             .push(DnType::CommonName, common_name);
+        parameters.not_before = date_time_ymd(1970, 1, 1) + Duration::from_millis(now);
         parameters.serial_number = Some(serial(number));
         parameters
             .signed_by(&key, &self.issuer)

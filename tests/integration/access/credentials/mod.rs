@@ -5,6 +5,8 @@ mod authority;
 mod lifetimes;
 mod organization;
 
+use std::time::Duration;
+
 use cluster::NodeId;
 use meerkat_tests::seeds::seeds;
 use rand::rngs::StdRng;
@@ -172,9 +174,8 @@ impl Run {
                 Event::Revoke(revoked) if revoked == index => (false, false),
                 Event::Revoke(_) | Event::Issue(_) | Event::Unban => continue,
                 Event::Ban => (grant.kind != Kind::Browser, grant.kind != Kind::Browser),
-                Event::Recovery | Event::Handover | Event::Deletion => {
-                    (grant.kind == Kind::Certificate, false)
-                }
+                Event::Handover if user == User::Local => (grant.kind == Kind::Certificate, false),
+                Event::Recovery | Event::Handover | Event::Deletion => (false, false),
             };
             grant.is_valid &= stays_valid;
             grant.has_push &= keeps_push;
@@ -212,6 +213,8 @@ impl Run {
 
     /// Issues a credential. A phone that then goes offline, and a session, log in with it.
     async fn issue(&mut self, node: usize, user: User, kind: Kind) {
+        // A certificate's date counts whole seconds, and must follow the previous event.
+        self.organization.serve_push(Duration::from_secs(1)).await;
         let (organization, index) = (&self.organization, self.grants.len());
         let access = &organization.server.nodes[node].access;
         let (id, cookie, secret) = match kind {

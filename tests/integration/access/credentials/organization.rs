@@ -7,12 +7,13 @@ use std::time::Duration;
 
 use cluster::transport::MemoryNetwork;
 use meerkat_base::random::random_id;
+use meerkat_base::time::{Clock, DAY};
 use meerkat_net::tls::ClientCertificate;
 use meerkat_services::access::sign_in::SignInError;
 use meerkat_storage::Write;
 use meerkat_storage::openid::{ProviderUser, Subject};
 use meerkat_tests::client::PASSWORD;
-use meerkat_tests::in_process::server::InProcessServer;
+use meerkat_tests::in_process::server::{InProcessServer, StoreKind};
 use serde_json::{Value, json};
 use tokio::time::{Instant, sleep};
 use xmpp_core::BareJid;
@@ -88,7 +89,13 @@ impl Organization {
             .expect("a configuration");
         config.auth.certificates.ca = Some(authority.folder.path().join("ca"));
         config.auth.certificates.crl = Some(authority.folder.path().join("crl"));
-        let server = InProcessServer::new(config, nodes).await.expect("a server");
+        // A certificate that is dated by this clock must also be valid by the system's.
+        let clock = Clock::Runtime {
+            start: Instant::now(),
+            at: Clock::System.now() - 365 * DAY,
+        };
+        let server = InProcessServer::with_clock(StoreKind::Memory, config, nodes, clock);
+        let server = Box::pin(server).await.expect("a server");
         for node in &server.nodes {
             node.listen().expect("the background jobs");
         }
@@ -185,7 +192,8 @@ impl Organization {
     }
 
     pub fn issue_certificate(&self, user: User, number: usize) -> Secret {
-        Secret::Certificate(self.authority.issue(user.name(), number))
+        let now = self.server.node().router.now();
+        Secret::Certificate(self.authority.issue(user.name(), number, now))
     }
 
     pub fn revoke_certificate(&mut self, number: usize) {

@@ -173,6 +173,22 @@ def test_certificate_names_the_account(fleet):
         assert fleet.account_of(certificate, authzid) == account
 
 
+def test_recovery_and_deletion_end_the_earlier_certificates(fleet):
+    device = fleet.account()
+    stolen = fleet.ca.issue(xmpp_addr(device.jid))
+    assert fleet.account_of(stolen) == device.jid
+    assert "certificates must be issued again" in fleet.ctl("account", "recover", "--user", device.jid, "--password", "the next one")
+    renewed = fleet.ca.issue(xmpp_addr(device.jid))
+    with logged(fleet, "issue one with a later notBefore"), pytest.raises(Refused, match="credentials-expired"):
+        on_stream(fleet, lambda stream: stream.authenticate_externally(""), port=fleet.required, certificate=stolen)
+    assert fleet.account_of(renewed) == device.jid
+
+    fleet.call("account/removeUser", user=device.jid)
+    fleet.account(device.user, is_exact=True)
+    assert [fleet.account_of(one) for one in (stolen, renewed)] == [None, None]
+    eventually(lambda: fleet.account_of(fleet.ca.issue(xmpp_addr(device.jid))), "a certificate of the next holder")
+
+
 def test_certificate_yields_no_token_and_no_password(fleet):
     async def act(stream):
         success = text(

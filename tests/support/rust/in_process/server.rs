@@ -67,14 +67,28 @@ impl InProcessServer {
 
     pub async fn on(
         kind: StoreKind,
+        config: Config,
+        nodes: usize,
+    ) -> Result<InProcessServer, String> {
+        Box::pin(InProcessServer::with_clock(
+            kind,
+            config,
+            nodes,
+            Clock::runtime(),
+        ))
+        .await
+    }
+
+    pub async fn with_clock(
+        kind: StoreKind,
         mut config: Config,
         nodes: usize,
+        clock: Clock,
     ) -> Result<InProcessServer, String> {
         allow_test_logins(&mut config);
         let folder =
             TempDir::new().map_err(|e| format!("failed to create the data directory: {e}"))?;
         let store = Arc::new(MemoryStore::new());
-        let clock = Clock::runtime();
         let connections = AtomicUsize::new(0);
         let mut server = InProcessServer {
             nodes: Vec::new(),

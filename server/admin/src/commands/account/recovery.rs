@@ -146,9 +146,10 @@ pub(super) async fn recover(
     }
     let recovery = admin.node.access.recover(&jid, password).await?;
     let backend = admin.node.config().account_backend(&jid);
-    if matches!(backend, AuthBackend::Jwt | AuthBackend::Oidc) {
-        // `iat` counts whole seconds, so the tokens of the recovery's second are refused. One that
-        // the caller obtains after this command must work.
+    let has_certificates = admin.node.config().auth.certificates.ca.is_some();
+    if has_certificates || matches!(backend, AuthBackend::Jwt | AuthBackend::Oidc) {
+        // `iat` and `notBefore` count whole seconds, so the credentials of the recovery's second
+        // are refused. One that the caller obtains after this command must work.
         let rest = 1_000 - admin.node.router.now() % 1_000;
         tokio::time::sleep(Duration::from_millis(rest)).await;
     }
@@ -174,6 +175,11 @@ pub(super) async fn recover(
         }
         _ => "",
     };
+    let certificates = if has_certificates {
+        ". Its client certificates must be issued again"
+    } else {
+        ""
+    };
     let mut reset_link = None;
     if arguments.reset_link {
         let link = invite::reset_password(admin, jid.as_str(), false).await;
@@ -187,7 +193,9 @@ pub(super) async fn recover(
     Ok(RecoveredAccount {
         reset_link,
         jid: jid.to_string(),
-        message: format!("The account {jid} was recovered{password}. Ended: {ended}{jwts}"),
+        message: format!(
+            "The account {jid} was recovered{password}. Ended: {ended}{jwts}{certificates}"
+        ),
         ended,
         review: review(admin, &recovery).await?,
         not_ended: not_ended(admin, &recovery, is_external),
@@ -248,13 +256,6 @@ fn not_ended(admin: &Admin, recovery: &Recovery, is_external: bool) -> Vec<Strin
         lines.push(
             "The password in the authentication backend. If it is still valid, replace it \
              and recover the account again"
-                .to_owned(),
-        );
-    }
-    if config.auth.certificates.ca.is_some() {
-        lines.push(
-            "Client certificates. Revoke them at their CA, update auth.certificates.crl, and recover \
-             the account again"
                 .to_owned(),
         );
     }

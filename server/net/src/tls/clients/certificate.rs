@@ -25,6 +25,8 @@ const PRINCIPAL_NAME: &str = "1.3.6.1.4.1.311.20.2.3";
 pub struct ClientCertificate {
     pub(super) leaf: CertificateDer<'static>,
     pub(super) intermediates: Vec<CertificateDer<'static>>,
+    /// The start of the validity period, in Unix seconds.
+    pub begins: u64,
     /// The end of the validity period, in Unix seconds.
     pub expires: u64,
     /// The earliest end among the certificates of its chain, as last verified.
@@ -53,6 +55,7 @@ impl ClientCertificate {
         Ok(ClientCertificate {
             leaf: leaf.clone(),
             intermediates: others.to_vec(),
+            begins: parsed.validity().not_before.timestamp().max(0) as u64,
             expires: parsed.validity().not_after.timestamp().max(0) as u64,
             chain_end: AtomicI64::new(i64::MAX),
         })

@@ -13,7 +13,7 @@ mod record;
 
 use bytes::Bytes;
 use meerkat_base::time::Millis;
-use meerkat_config::{AuthBackend, Config};
+use meerkat_config::Config;
 use meerkat_router::Router;
 use meerkat_storage::authenticator::BadSecret;
 use meerkat_storage::push::PushRecord;
@@ -165,19 +165,16 @@ impl Access {
         update(&*self.router()?, owner, end).await
     }
 
-    /// Ends all issued credentials, an unused approval, and the present tokens of the provider or
-    /// the JWT issuer. The caller ends what they have obtained.
+    /// Ends all issued credentials, an unused approval, and the present tokens and client
+    /// certificates. The caller ends what they have obtained.
     pub(super) async fn end_sign_ins(&self, account: &Account) -> Result<(), StoreError> {
         let router = self.router()?;
-        let uses_jwt = self.config.load().account_backend(&account.jid) == AuthBackend::Jwt;
         let end = |all: &mut SignIns| {
             all.remove(|_| true);
             if all.binding == Binding::Approved {
                 all.binding = Binding::Unbound;
             }
-            if uses_jwt || all.binding != Binding::Unbound {
-                all.recovered = all.recovered.max(router.now());
-            }
+            all.recovered = all.recovered.max(router.now());
         };
         update(&router, account.number, end).await
     }
@@ -239,7 +236,8 @@ pub(crate) async fn list(
     Ok(active.collect())
 }
 
-/// Returns the time before which the account's tokens are refused, if it was ever recovered.
+/// Returns the time before which the account's tokens and certificates are refused, if it was ever
+/// recovered.
 pub(crate) async fn last_recovery(
     router: &Router,
     owner: AccountNumber,

@@ -23,7 +23,7 @@ pub struct SignIns {
     pub signed_in: Option<Millis>,
     /// Whether the user has been notified that the app passwords are about to expire.
     pub warned: bool,
-    /// The last recovery. The provider's tokens and JWTs from before it are refused.
+    /// The last recovery. The provider's tokens, JWTs and certificates from before it are refused.
     pub recovered: Millis,
     /// The nonces of the recent sign-ins, each with its time.
     pub used_nonces: Vec<(String, Millis)>,

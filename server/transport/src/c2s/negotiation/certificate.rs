@@ -111,6 +111,10 @@ impl Negotiator {
                 AuthError::UnknownAccount,
                 "names a missing or disabled account",
             ),
+            AccountError::Expired => reject(
+                AuthError::CredentialsExpired,
+                "is dated before the account's recovery or its name's deletion; issue one with a later notBefore",
+            ),
             AccountError::Banned(_) => AuthError::AccountDisabled,
             _ => AuthError::Unavailable,
         })?;
