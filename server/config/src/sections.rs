@@ -293,9 +293,9 @@ settings! {
         /// Accounts whose passwords are in the database although their domain has an external
         /// backend, such as a bot. The backend is never queried for them.
         restart local_accounts: Vec<xmpp_core::BareJid> = vec![];
-        /// With the "ldap" and "http" backends, the interval at which accounts with sessions are
-        /// checked again, or "none". A disabled or deleted account loses its sessions and push
-        /// registrations.
+        /// With the "ldap" and "http" backends, the interval at which accounts with sessions or
+        /// push registrations are checked again, or "none". A disabled or deleted account loses
+        /// both.
         restart recheck_seconds: Limit = Limit::AtMost(3_600), in 1..=604_800;
         /// The number of PBKDF2 iterations for SCRAM credentials. A change applies only to
         /// passwords that are set afterwards.

@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use meerkat_base::finding::Finding;
 use meerkat_base::future::Fut;
 use meerkat_base::time::Millis;
+use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
 
 use crate::StoreFut;
@@ -68,13 +69,22 @@ pub enum BadSecret {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum UserStatus {
     /// The user can log in.
-    Active(Option<Subject>),
+    Active(Option<Subject>, Option<PasswordStamp>),
     /// The user exists, but cannot log in.
     Disabled(Option<Subject>),
     /// No user has the name.
     Unknown,
     /// The backend has no list of users.
     Unverifiable,
+}
+
+/// A value that changes with a user's password, and reveals nothing about it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct PasswordStamp {
+    /// The value, which a login records.
+    pub digest: u32,
+    /// False if it can also change while the password stays.
+    pub is_exact: bool,
 }
 
 /// A successfully authenticated identity.
@@ -87,6 +97,23 @@ pub struct VerifiedIdentity {
     pub expires: Option<Millis>,
     /// The time at which a token was issued, if it states a credible one.
     pub issued: Option<Millis>,
+    /// The facts that must still hold when something derived from this login is used.
+    pub login: BackendLogin,
+}
+
+/// The facts about a login at a backend that its tokens and browser sessions store.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+pub struct BackendLogin {
+    /// The digest of the password's [`PasswordStamp`], if the backend has one.
+    pub password_stamp: Option<u32>,
+}
+
+impl BackendLogin {
+    /// Returns true if there is nothing to store.
+    pub fn is_empty(&self) -> bool {
+        *self == BackendLogin::default()
+    }
 }
 
 impl VerifiedIdentity {
@@ -98,6 +125,7 @@ impl VerifiedIdentity {
             subject: None,
             expires: None,
             issued: None,
+            login: BackendLogin::default(),
         })
     }
 }

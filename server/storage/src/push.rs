@@ -67,6 +67,9 @@ pub struct Registration {
     /// The client certificate chain with which it was enabled, and ends.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub certificate: Option<String>,
+    /// The stamp of the external password with which it was enabled, and ends.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub password_stamp: Option<u32>,
 }
 
 /// The `tigase:push:*` extensions that a registration has enabled.

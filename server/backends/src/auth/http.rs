@@ -178,7 +178,7 @@ impl Authenticator for HttpAuth {
     fn look_up<'a>(&'a self, user: &'a str, domain: &'a str) -> StoreFut<'a, UserStatus> {
         Box::pin(async move {
             Ok(match self.user_exists(user, domain).await? {
-                Reply::Yes => UserStatus::Active(None),
+                Reply::Yes => UserStatus::Active(None, None),
                 Reply::No | Reply::NotFound => UserStatus::Unknown,
             })
         })
@@ -187,7 +187,7 @@ impl Authenticator for HttpAuth {
     fn recheck<'a>(&'a self, user: &'a str, domain: &'a str) -> StoreFut<'a, UserStatus> {
         Box::pin(async move {
             match self.user_exists(user, domain).await? {
-                Reply::Yes => Ok(UserStatus::Active(None)),
+                Reply::Yes => Ok(UserStatus::Active(None, None)),
                 Reply::No => Ok(UserStatus::Unknown),
                 // A reverse proxy returns 404 during a deployment, which must not revoke every
                 // device's token.

@@ -112,6 +112,7 @@ impl Settings {
             rejected_since: None,
             credential: None,
             certificate: None,
+            password_stamp: None,
         });
         Ok(())
     }

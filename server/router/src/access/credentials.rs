@@ -20,6 +20,9 @@ pub struct Credentials {
     pub account: Option<AccountNumber>,
     /// The salt of the local password, which each new password replaces.
     pub salt: Option<SaltDigest>,
+    /// The value that changes with the password in an external backend, if that has one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub password_stamp: Option<u32>,
     /// The number of times that the account had been recovered. It is read only if a new password
     /// would not end the session.
     pub recoveries: Option<u32>,

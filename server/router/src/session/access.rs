@@ -19,6 +19,7 @@ const REVOKED: u32 = u32::MAX;
 #[derive(Default)]
 pub(super) struct AccessDetails {
     account: Option<AccountNumber>,
+    password_stamp: Option<u32>,
     recoveries: Option<u32>,
     device: Option<Box<DeviceLogin>>,
     issued: Option<Box<str>>,
@@ -37,6 +38,7 @@ impl Session {
         Credentials {
             salt: state.salt,
             account: details.and_then(|details| details.account),
+            password_stamp: details.and_then(|details| details.password_stamp),
             recoveries: details.and_then(|details| details.recoveries),
             device: details.and_then(|details| details.device.clone()),
             issued: details.and_then(|details| details.issued.clone()),
@@ -54,6 +56,7 @@ impl Session {
         let Credentials {
             account,
             salt,
+            password_stamp,
             recoveries,
             device,
             issued,
@@ -65,6 +68,7 @@ impl Session {
             let details = state.access.get_or_insert_default();
             (details.account, details.recoveries, details.device) = (account, recoveries, device);
             (details.issued, details.certificate) = (issued, certificate);
+            details.password_stamp = password_stamp;
         }
     }
 

@@ -12,7 +12,7 @@ use meerkat_base::refresh::{RefreshKind, RefreshTracker};
 use meerkat_base::time::Millis;
 use meerkat_config::AuthBackend;
 use meerkat_storage::authenticator::{
-    Authenticator, BadSecret, Listing, UserStatus, VerifiedIdentity,
+    Authenticator, BackendLogin, BadSecret, Listing, PasswordStamp, UserStatus, VerifiedIdentity,
 };
 use meerkat_storage::openid::{OpenIdProvider, Subject};
 use meerkat_storage::{StoreError, StoreFut};
@@ -42,6 +42,15 @@ pub enum IfUnverifiable {
     Skip,
     /// The account is created.
     Create,
+}
+
+/// The state of an account's user in its backend.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Standing {
+    /// The user can log in, as far as the backend knows.
+    Active(Option<PasswordStamp>),
+    /// The user is deleted or disabled, or the name has another holder.
+    Gone,
 }
 
 pub(super) struct ExternalBackend {
@@ -166,17 +175,37 @@ impl AccountManager {
     /// Returns true if the authentication backend has deleted or disabled the account's user, or has
     /// given the name to another person.
     pub async fn is_deleted_or_disabled(&self, jid: &BareJid) -> Result<bool, AccountError> {
+        Ok(self.standing(jid).await? == Standing::Gone)
+    }
+
+    /// Returns true if a token or a browser session ends with the login on which it is based.
+    pub(crate) async fn has_login_ended(
+        &self,
+        jid: &BareJid,
+        login: &BackendLogin,
+    ) -> Result<bool, AccountError> {
+        Ok(match self.standing(jid).await? {
+            Standing::Active(now) => now
+                .zip(login.password_stamp)
+                .is_some_and(|(now, own)| now.digest != own),
+            Standing::Gone => true,
+        })
+    }
+
+    pub(super) async fn standing(&self, jid: &BareJid) -> Result<Standing, AccountError> {
         let Some(external) = self.with_user_lookup(jid) else {
-            return Ok(false);
+            return Ok(Standing::Active(None));
         };
         let user = jid.local().unwrap_or_default();
         let status = external.request(external.authenticator.recheck(user, jid.domain()));
-        match status.await? {
-            UserStatus::Active(subject) => Ok(!self.admit(jid, subject.as_ref()).await?),
-            UserStatus::Disabled(subject) => self.admit(jid, subject.as_ref()).await.map(|_| true),
-            UserStatus::Unknown => Ok(true),
-            UserStatus::Unverifiable => Ok(false),
-        }
+        let (subject, standing) = match status.await? {
+            UserStatus::Active(subject, stamp) => (subject, Standing::Active(stamp)),
+            UserStatus::Disabled(subject) => (subject, Standing::Gone),
+            UserStatus::Unknown => (None, Standing::Gone),
+            UserStatus::Unverifiable => (None, Standing::Active(None)),
+        };
+        let is_holder = self.admit(jid, subject.as_ref()).await?;
+        Ok(if is_holder { standing } else { Standing::Gone })
     }
 
     /// Creates the row for a JID if the account exists in its authentication backend.
@@ -192,7 +221,7 @@ impl AccountManager {
         {
             return Ok(());
         }
-        if let UserStatus::Active(subject) | UserStatus::Disabled(subject) =
+        if let UserStatus::Active(subject, _) | UserStatus::Disabled(subject) =
             external.look_up(jid).await?
         {
             return self.ensure_bound(jid, subject.as_ref()).await.map(drop);
@@ -212,7 +241,7 @@ impl AccountManager {
             return Ok(false);
         };
         match external.look_up(jid).await? {
-            UserStatus::Active(subject) | UserStatus::Disabled(subject) => {
+            UserStatus::Active(subject, _) | UserStatus::Disabled(subject) => {
                 self.ensure_bound(jid, subject.as_ref()).await
             }
             UserStatus::Unverifiable if unverifiable == IfUnverifiable::Create => {

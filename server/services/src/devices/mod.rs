@@ -161,7 +161,7 @@ impl Devices {
         }
         // Without this check, a user who was disabled in the backend could log in for another
         // month.
-        match Box::pin(self.directory.is_deleted_or_disabled(account)).await {
+        match Box::pin(self.directory.has_login_ended(account, &token.grant.login)).await {
             Ok(true) => Err(AuthError::CredentialsExpired),
             Ok(false) if item.banned => Err(AuthError::AccountDisabled),
             Ok(false) => Ok((Proof::Token(token.nonce, Box::new(device)), answer)),

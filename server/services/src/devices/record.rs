@@ -5,6 +5,7 @@ use meerkat_base::time::{DAY, Millis};
 use meerkat_config::{AuthBackend, Config};
 use meerkat_router::Router;
 use meerkat_router::access::{DeviceLogin, Stage};
+use meerkat_storage::authenticator::BackendLogin;
 use meerkat_storage::device_mark::mark_in;
 use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
@@ -78,13 +79,16 @@ pub struct Grant {
     /// The ID of an app password, or of the browser session of the web client's password.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub issued: Option<String>,
+    /// The login at an external backend.
+    #[serde(default, skip_serializing_if = "BackendLogin::is_empty")]
+    pub login: BackendLogin,
 }
 
 impl Grant {
-    /// Returns true for a password of an external backend. This server does not learn when such a
-    /// password is changed, and may not learn when its account is disabled.
+    /// Returns true for a password of an external backend. This server may not learn when such a
+    /// password is changed, or when its account is disabled.
     fn is_external_password(&self) -> bool {
-        *self == Grant::default()
+        self.salt.is_none() && self.until.is_none() && self.issued.is_none()
     }
 
     /// Checks the grant against the account's present backend, password and issued credentials.

@@ -111,6 +111,7 @@ impl Nodes {
                 rejected_since: None,
                 credential: None,
                 certificate: None,
+                password_stamp: None,
             })
         };
         let enabled = PushRecord::update(self.survivor().store(), account, &enable).await;

@@ -8,7 +8,7 @@ use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use jsonwebtoken::{Algorithm, DecodingKey};
 use meerkat_config::{EmailVerification, JwtSettings};
-use meerkat_storage::authenticator::{BadSecret, VerifiedIdentity};
+use meerkat_storage::authenticator::{BackendLogin, BadSecret, VerifiedIdentity};
 use serde_json::Value;
 use xmpp_core::BareJid;
 use xmpp_core::jid::escape_localpart;
@@ -187,6 +187,7 @@ impl Claims {
         Ok(VerifiedIdentity {
             account,
             subject: None,
+            login: BackendLogin::default(),
             expires: Some((expires * 1000.0) as u64),
             issued: issued.map(|time| (time * 1000.0) as u64),
         })

@@ -5,6 +5,7 @@ mod disabled;
 mod dn;
 mod entry;
 mod listing;
+mod password;
 mod primary_group;
 mod probe;
 mod search;
@@ -23,7 +24,7 @@ use meerkat_config::{AuthBackend, LdapSettings, Uri};
 use meerkat_net::http_client::happy_eyeballs::{connect, race};
 use meerkat_net::http_client::{AddressPolicy, tls_config};
 use meerkat_storage::authenticator::{
-    Authenticator, BadSecret, Listing, UserStatus, VerifiedIdentity,
+    Authenticator, BackendLogin, BadSecret, Listing, PasswordStamp, UserStatus, VerifiedIdentity,
 };
 use meerkat_storage::openid::Subject;
 use meerkat_storage::{StoreError, StoreFut};
@@ -49,7 +50,7 @@ pub struct Ldap {
 
 /// The result of a search for a user, and of the bind if a password was given.
 enum Outcome {
-    Accepted(Option<Subject>),
+    Accepted(Option<Subject>, Option<PasswordStamp>),
     Unknown,
     Disabled(Option<Subject>),
     Refused(BadSecret),
@@ -113,7 +114,7 @@ impl Ldap {
         // names.
         let is_username = |name: &str| {
             name.eq_ignore_ascii_case(&self.settings.attribute)
-                || !account_attributes().any(|other| other.eq_ignore_ascii_case(name))
+                || !login_attributes().any(|other| other.eq_ignore_ascii_case(name))
         };
         let named = entry.attrs.iter().filter(|(name, _)| is_username(name));
         let mut values = named.flat_map(|(_, all)| all);
@@ -164,7 +165,7 @@ impl Ldap {
         let base = base.as_deref().unwrap_or_default();
         let (mut ldap, _driver) = self.connect().await?;
         let mut attributes = vec![attribute.as_str()];
-        attributes.extend(account_attributes());
+        attributes.extend(login_attributes());
         let (found, _) = ldap
             .search(
                 base,
@@ -186,7 +187,10 @@ impl Ldap {
             Some(entry) if disabled::is_disabled(entry, SystemTime::now()) => {
                 Outcome::Disabled(subject)
             }
-            Some(_) => Outcome::Accepted(subject),
+            Some(entry) => {
+                let key = self.settings.password.as_ref().map_or("", |it| it.reveal());
+                Outcome::Accepted(subject, password::stamp(entry, key))
+            }
         };
         let Some(password) = password else {
             return Ok(outcome);
@@ -198,10 +202,10 @@ impl Ldap {
         let has_expired = EXPIRY_MESSAGES.iter().any(|it| bound.text.contains(it));
         match outcome {
             _ if has_expired => Ok(Outcome::Refused(BadSecret::Expired)),
-            Outcome::Accepted(_) if REFUSALS.contains(&bound.rc) => {
+            Outcome::Accepted(..) if REFUSALS.contains(&bound.rc) => {
                 Ok(Outcome::Refused(BadSecret::Wrong))
             }
-            Outcome::Accepted(_) => bound.success().map(|_| outcome),
+            Outcome::Accepted(..) => bound.success().map(|_| outcome),
             refused => Ok(refused),
         }
     }
@@ -211,6 +215,11 @@ impl Ldap {
 fn account_attributes<'a>() -> impl Iterator<Item = &'a str> {
     let all = ["objectclass"].into_iter().chain(entry::IDS);
     all.chain(disabled::ATTRIBUTES)
+}
+
+/// Returns the attributes that a search for one user requests, besides the username.
+fn login_attributes<'a>() -> impl Iterator<Item = &'a str> {
+    account_attributes().chain(password::ATTRIBUTES)
 }
 
 /// Connects and negotiates TLS. `ldap3` itself would wait without limit for a host's first address.
@@ -253,13 +262,18 @@ impl Authenticator for Ldap {
             if let Outcome::Disabled(_) = outcome {
                 tracing::info!(user, domain, "login rejected: the LDAP entry is disabled");
             }
-            let subject = match outcome {
-                Outcome::Accepted(subject) => subject,
+            let (subject, password_stamp) = match outcome {
+                Outcome::Accepted(subject, stamp) => (subject, stamp.map(|it| it.digest)),
                 Outcome::Refused(reason) => return Ok(Err(reason)),
                 Outcome::Unknown | Outcome::Disabled(_) => return Ok(Err(BadSecret::Wrong)),
             };
             let identity = VerifiedIdentity::by_password(user, domain).ok_or(BadSecret::Wrong);
-            Ok(identity.map(|it| VerifiedIdentity { subject, ..it }))
+            let login = BackendLogin { password_stamp };
+            Ok(identity.map(|it| VerifiedIdentity {
+                subject,
+                login,
+                ..it
+            }))
         })
     }
 
@@ -267,7 +281,7 @@ impl Authenticator for Ldap {
         Box::pin(async move {
             let outcome = self.check(user, domain, None).await.map_err(unavailable)?;
             Ok(match outcome {
-                Outcome::Accepted(subject) => UserStatus::Active(subject),
+                Outcome::Accepted(subject, stamp) => UserStatus::Active(subject, stamp),
                 Outcome::Disabled(subject) => UserStatus::Disabled(subject),
                 Outcome::Unknown | Outcome::Refused(_) => UserStatus::Unknown,
             })

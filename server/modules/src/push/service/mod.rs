@@ -233,6 +233,7 @@ impl PushModule {
                 .session
                 .and_then(|it| Some(it.credentials().issued?.into())),
             certificate: (iq.session).and_then(|it| Some(it.credentials().certificate?.encode())),
+            password_stamp: iq.session.and_then(|it| it.credentials().password_stamp),
         };
         self.check_service(&new, account.jid.domain(), router)?;
         let is_same = |known: &Registration| known.service == new.service && known.node == new.node;

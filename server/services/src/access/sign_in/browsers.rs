@@ -129,6 +129,7 @@ impl Access {
                     Err(AccountError::OtherPerson(_)) => return Err(SignInError::OtherSubject),
                     verified => verified?.ok_or(SignInError::Wrong)?,
                 };
+                session.login = identity.login;
                 session.expires = session.expires.min(identity.expires.unwrap_or(Millis::MAX));
             }
             let account = self.existing(jid).await?;
@@ -167,7 +168,7 @@ impl Access {
                 ..Credentials::default()
             };
             let denial = self.denial(&jid, &credentials, Stage::Established).await?;
-            if denial.is_some() || self.directory.is_deleted_or_disabled(&jid).await? {
+            if denial.is_some() || self.directory.has_login_ended(&jid, &browser.login).await? {
                 return Err(SignInError::SignedOut);
             }
             let (owner, id) = (item.owner, browser.id);

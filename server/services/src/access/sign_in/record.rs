@@ -3,6 +3,7 @@
 
 use meerkat_base::time::{DAY, Millis};
 use meerkat_config::{AuthBackend, Config};
+use meerkat_storage::authenticator::BackendLogin;
 use meerkat_storage::openid::Subject;
 use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
@@ -74,6 +75,8 @@ pub struct StoredBrowser {
     /// The state of the account at a sign-in with its password, as in `Credentials`.
     pub salt: Option<Vec<u8>>,
     pub recoveries: Option<u32>,
+    #[serde(default, skip_serializing_if = "BackendLogin::is_empty")]
+    pub login: BackendLogin,
 }
 
 impl SignIns {

@@ -100,6 +100,7 @@ impl Negotiator {
         self.login.issued = identified.issued;
         self.login.proof = Some(Proof::Secret(Grant {
             until: identified.expires,
+            login: identified.login,
             ..Grant::default()
         }));
         match self
@@ -243,6 +244,7 @@ impl Negotiator {
         let device = mark.and_then(|mark| proof.device_login(mark)).map(Box::new);
         self.login.credentials = Credentials {
             device,
+            password_stamp: proof.grant().and_then(|it| it.login.password_stamp),
             issued: proof
                 .grant()
                 .and_then(|it| it.issued.as_deref().map(Box::from)),
