@@ -125,7 +125,8 @@ settings! {
         /// The token age after which a login with it gets a new token.
         now rotate_hours: u32 = 24, in 0..=87_600;
         /// With the "ldap" and "http" backends, a device's tokens expire this many days after its
-        /// last password login, regardless of rotation. "none" disables this limit.
+        /// last password login, regardless of rotation. So do app passwords after a sign-in without
+        /// offline access. "none" disables this limit.
         now reauthenticate_days: Limit = Limit::AtMost(7), in 1..=3_650;
         /// The secret from which tokens are derived, together with data in the database, so that a
         /// stolen database dump does not allow logins. It must be the same on all nodes. Changing
@@ -335,8 +336,8 @@ settings! {
         /// The expected `aud` claim of the access tokens for OAUTHBEARER. Default: `client_id`, and
         /// tokens that were issued to other clients are refused.
         restart audience: Option<String> = None, like "\"chat\"";
-        /// App passwords expire this many days after their user's last sign-in. Until then, they
-        /// also work for a user whom the provider has disabled.
+        /// App passwords expire this many days after their user's last sign-in. If the provider
+        /// grants no offline access, `auth.fast.reauthenticate_days` applies too.
         now app_password_days: u32 = 90, in 1..=3_650;
     }
 }

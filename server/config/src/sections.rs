@@ -295,7 +295,7 @@ settings! {
         restart local_accounts: Vec<xmpp_core::BareJid> = vec![];
         /// With the "ldap" and "http" backends, the interval at which accounts with sessions or
         /// push registrations are checked again, or "none". A disabled or deleted account loses
-        /// both.
+        /// both. With "oidc", the provider is asked at this interval, or hourly for "none".
         restart recheck_seconds: Limit = Limit::AtMost(3_600), in 1..=604_800;
         /// The number of PBKDF2 iterations for SCRAM credentials. A change applies only to
         /// passwords that are set afterwards.

@@ -75,6 +75,8 @@ impl Node {
         if config.uses_auth_backend(AuthBackend::Oidc) {
             self.access
                 .close_expired_sessions(draining("app password expiry"));
+            self.access
+                .recheck_at_provider(self.job("provider recheck"));
         }
         self.directory.start_ban_expiry(&self.router);
         draining("node removal")

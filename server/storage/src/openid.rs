@@ -15,12 +15,16 @@ pub trait OpenIdProvider: Send + Sync {
     /// Returns the URL of the provider's page at which the user signs in.
     fn authorization_url<'a>(&'a self, flow: &'a Flow) -> StoreFut<'a, String>;
 
-    /// Exchanges an authorization code, and verifies the ID token.
+    /// Exchanges an authorization code, and verifies the ID token. Returns `Ok(None)` if the
+    /// provider refuses only the offline access.
     fn redeem<'a>(
         &'a self,
         flow: &'a Flow,
         code: &'a str,
-    ) -> StoreFut<'a, Result<ProviderUser, BadSecret>>;
+    ) -> StoreFut<'a, Result<Option<ProviderUser>, BadSecret>>;
+
+    /// Redeems an offline token. Returns the one to use next, or `None` if the provider has ended it.
+    fn refresh<'a>(&'a self, token: &'a str) -> StoreFut<'a, Option<String>>;
 
     /// Verifies an access token that is a JWT.
     fn verify_access_token<'a>(
@@ -49,6 +53,8 @@ pub struct Flow {
     pub nonce: String,
     /// The PKCE code verifier (RFC 7636).
     pub verifier: String,
+    /// False after the provider has refused to grant offline access.
+    pub wants_offline_access: bool,
 }
 
 /// The user that a valid token describes.
@@ -63,6 +69,8 @@ pub struct ProviderUser {
     pub issued: Option<Millis>,
     /// The time at which it expires.
     pub expires: Option<Millis>,
+    /// The refresh token, if it outlasts the user's session at the provider.
+    pub offline_token: Option<String>,
 }
 
 /// The identity of a person in an authentication backend, which outlasts the person's name (OpenID

@@ -12,6 +12,7 @@ use arc_swap::ArcSwap;
 use aws_lc_rs::hmac;
 use meerkat_base::key_file;
 use meerkat_base::time::Millis;
+use meerkat_config::Secret;
 use serde::{Deserialize, Serialize};
 use tokio::sync::Mutex;
 
@@ -78,6 +79,11 @@ impl TokenKey {
             tracing::warn!(file = %file.display(), %error, "failed to store the cluster's token key");
         }
         Some(key.clone())
+    }
+
+    /// Returns a secret for another purpose than tokens, whose signed data begins with a JID.
+    pub(crate) fn derive(&self, purpose: &str) -> Secret {
+        Secret::new(hex::encode(self.sign(format!("\0{purpose}").as_bytes())))
     }
 
     pub(super) fn sign(&self, data: &[u8]) -> hmac::Tag {

@@ -3,8 +3,9 @@
 use std::time::Duration;
 
 use meerkat_base::time::DAY;
-use meerkat_services::access::sign_in::SignInError;
+use meerkat_services::access::sign_in::{COLLECTION, SignInError};
 use meerkat_storage::AccountNumber;
+use meerkat_storage::records::Collection;
 use tokio::time::{advance, sleep};
 
 use super::organization::{Organization, Secret, User};
@@ -13,6 +14,7 @@ use crate::access::stream::{Credential, Stream};
 #[tokio::test(start_paused = true)]
 async fn app_passwords_expire_after_a_warning() {
     let mut organization = Box::pin(Organization::start(1)).await;
+    organization.has_offline_access = true;
     let cookie = organization
         .sign_in(0, User::Member)
         .await
@@ -55,6 +57,39 @@ async fn app_passwords_expire_after_a_warning() {
             .is_none()
     );
     assert!(organization.notified_phones().await.is_empty());
+}
+
+#[tokio::test(start_paused = true)]
+async fn app_passwords_without_offline_access_last_a_week() {
+    let mut organization = Box::pin(Organization::start(1)).await;
+    let user = User::Member;
+    let cookie = organization.sign_in(0, user).await.expect("a sign-in");
+    let (_, earlier) = organization.create_app_password(0, &cookie).await;
+    // This leaves the record as an earlier release has written it.
+    let router = &organization.server.node().router;
+    let account = router.store().account(&user.jid()).await.expect("a read");
+    let sign_ins = Collection {
+        store: router.store(),
+        owner: account.expect("an account").number,
+        name: COLLECTION,
+    };
+    let downgrade = |item: &mut Option<serde_json::Value>| {
+        let fields = item.as_mut().and_then(|it| it.as_object_mut());
+        fields.expect("a record").remove("recheck");
+    };
+    sign_ins
+        .update("sign-ins", downgrade)
+        .await
+        .expect("a write");
+    let cookie = organization.sign_in(0, user).await.expect("a sign-in");
+    let (_, later) = organization.create_app_password(0, &cookie).await;
+    for (days, expected) in [(6, [true, true]), (1, [true, false]), (83, [false, false])] {
+        skip_hours(&mut organization, days * 24).await;
+        for (password, works) in [&earlier, &later].into_iter().zip(expected) {
+            let login = organization.log_in(0, user, password).await;
+            assert_eq!(login.is_some(), works, "after {days} more days");
+        }
+    }
 }
 
 #[tokio::test(start_paused = true)]

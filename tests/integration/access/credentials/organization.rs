@@ -1,7 +1,7 @@
 //! A server with single sign-on, local accounts and client certificates. A sign-in begins after the
 //! provider's part, which `tests/interop/admin/organizations` covers.
 
-use std::net::{Ipv4Addr, SocketAddr};
+use std::net::{Ipv4Addr, SocketAddr, TcpListener};
 use std::path::Path;
 use std::time::Duration;
 
@@ -32,7 +32,7 @@ tls.watch_seconds = 3600
 modules.push.grace_seconds = 0
 [auth]
 directory = "oidc"
-oidc = { issuer = "http://127.0.0.1:1", client_id = "meerkat", claim = "preferred_username" }
+oidc = { issuer = "http://PROVIDER", client_id = "meerkat", claim = "preferred_username" }
 local_accounts = ["bot@localhost", "steward@localhost"]
 certificates.identity = ["common_name"]
 failed_logins_per_address = "none"
@@ -80,12 +80,19 @@ pub struct Organization {
     authority: Authority,
     steward: Stream,
     local_password: String,
+    /// Whether a sign-in yields an offline token.
+    pub has_offline_access: bool,
+    /// It never answers, as in an outage.
+    _provider: TcpListener,
 }
 
 impl Organization {
     pub async fn start(nodes: usize) -> Organization {
         let authority = Authority::create();
-        let mut config = meerkat_config::parse(CONFIGURATION, Path::new("organization.toml"), &[])
+        let provider = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).expect("a port");
+        let address = provider.local_addr().expect("an address").to_string();
+        let text = CONFIGURATION.replace("PROVIDER", &address);
+        let mut config = meerkat_config::parse(&text, Path::new("organization.toml"), &[])
             .expect("a configuration");
         config.auth.certificates.ca = Some(authority.folder.path().join("ca"));
         config.auth.certificates.crl = Some(authority.folder.path().join("crl"));
@@ -109,6 +116,8 @@ impl Organization {
             authority,
             steward,
             local_password: random_id(),
+            has_offline_access: false,
+            _provider: provider,
         };
         for user in [User::Member, User::Local] {
             organization.create(0, user).await;
@@ -177,6 +186,7 @@ impl Organization {
             other_subject: None,
             issued: None,
             expires: None,
+            offline_token: self.has_offline_access.then(random_id),
         };
         Box::pin(access.sign_in_as(&verified, &random_id(), "Firefox")).await
     }

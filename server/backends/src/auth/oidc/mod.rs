@@ -3,6 +3,7 @@
 
 mod error;
 mod metadata;
+mod offline;
 mod probe;
 mod token_endpoint;
 
@@ -34,6 +35,7 @@ use super::jwt::keys::KeySet;
 use super::jwt::token::{Claims, Rejection, Token};
 use error::{Outage, Refusal};
 use metadata::Metadata;
+use token_endpoint::Grant;
 
 /// The claims that name the client that has requested an access token: those of OpenID Connect,
 /// RFC 9068, Entra ID and Okta.
@@ -68,7 +70,7 @@ impl Oidc {
     /// Validates the ID token (OpenID Connect Core section 3.1.3.7).
     async fn user_of_code(&self, flow: &Flow, code: &str) -> Result<ProviderUser, Refusal> {
         let metadata = self.metadata().await?;
-        let response = self.exchange(flow, code, &metadata).await?;
+        let response = self.exchange(Grant::Code(flow, code), &metadata).await?;
         let tokens = response.tokens.map_err(Refusal::Code)?;
         let token = |name| tokens[name].as_str().unwrap_or_default();
         let mut claims = self.verify_signature(token("id_token"), &metadata).await?;
@@ -97,6 +99,7 @@ impl Oidc {
             }
         }
         let mut user = self.identify(&claims, self.client_id(), &flow.domain, &metadata)?;
+        user.offline_token = metadata.offline_token(flow, &tokens);
         if claims.is_okta_id_token()
             && let Ok(access) = self
                 .verify_signature(token("access_token"), &metadata)
@@ -168,6 +171,7 @@ impl Oidc {
             other_subject: None,
             issued: claims.0["iat"].as_f64().map(|time| (time * 1000.0) as u64),
             expires: identity.expires,
+            offline_token: None,
         })
     }
 
@@ -210,25 +214,30 @@ impl Oidc {
 impl OpenIdProvider for Oidc {
     fn authorization_url<'a>(&'a self, flow: &'a Flow) -> StoreFut<'a, String> {
         Box::pin(async move {
-            let endpoint = &self.metadata().await?.authorization_endpoint;
+            let metadata = self.metadata().await?;
+            let endpoint = &metadata.authorization_endpoint;
             let scopes = match (&self.settings.scopes, self.claim()) {
                 (Some(scopes), _) => scopes.iter().map(String::as_str).collect(),
                 (None, "email") => vec!["email"],
                 (None, _) => vec!["profile"],
             };
-            let scopes = scopes.into_iter().filter(|scope| *scope != "openid");
-            let scopes = Vec::from_iter(["openid"].into_iter().chain(scopes));
+            let scopes = scopes
+                .into_iter()
+                .filter(|it| !["openid", offline::SCOPE].contains(it));
+            let scopes = scopes.chain(metadata.has_offline_scope(flow).then_some(offline::SCOPE));
+            let scopes = Vec::from_iter(["openid"].into_iter().chain(scopes)).join(" ");
             let challenge = URL_SAFE_NO_PAD.encode(Sha256::digest(&flow.verifier));
-            let query = form(&[
+            let fields: &[(&str, &str)] = &[
                 ("response_type", "code"),
                 ("client_id", self.client_id()),
                 ("redirect_uri", &flow.redirect_uri),
-                ("scope", &scopes.join(" ")),
+                ("scope", &scopes),
                 ("state", &flow.state),
                 ("nonce", &flow.nonce),
                 ("code_challenge", &challenge),
                 ("code_challenge_method", "S256"),
-            ]);
+            ];
+            let query = form(&[fields, metadata.offline_parameters(flow)].concat());
             let separator = if endpoint.contains('?') { '&' } else { '?' };
             let query = String::from_utf8_lossy(&query);
             Ok(format!("{endpoint}{separator}{query}"))
@@ -239,8 +248,22 @@ impl OpenIdProvider for Oidc {
         &'a self,
         flow: &'a Flow,
         code: &'a str,
-    ) -> StoreFut<'a, Result<ProviderUser, BadSecret>> {
-        Box::pin(async move { logged(self.user_of_code(flow, code).await, &flow.domain) })
+    ) -> StoreFut<'a, Result<Option<ProviderUser>, BadSecret>> {
+        Box::pin(async move {
+            match self.user_of_code(flow, code).await {
+                // Keycloak answers thus for a user without the role `offline_access`.
+                Err(Refusal::Code(it))
+                    if flow.wants_offline_access && it.error == "not_allowed" =>
+                {
+                    Ok(Ok(None))
+                }
+                outcome => Ok(logged(outcome, &flow.domain)?.map(Some)),
+            }
+        })
+    }
+
+    fn refresh<'a>(&'a self, token: &'a str) -> StoreFut<'a, Option<String>> {
+        Box::pin(async move { Ok(self.redeem_offline(token).await?) })
     }
 
     fn verify_access_token<'a>(

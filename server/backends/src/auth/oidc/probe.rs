@@ -7,6 +7,7 @@ use meerkat_storage::openid::Flow;
 use super::Oidc;
 use super::error::Outage;
 use super::metadata::Metadata;
+use super::token_endpoint::Grant;
 use crate::auth::jwt::clock::check_clock;
 use crate::auth::jwt::keys;
 
@@ -46,7 +47,8 @@ impl Oidc {
             verifier: "0".repeat(43),
             ..Flow::default()
         };
-        let response = self.exchange(&flow, INVENTED, at).await?;
+        let grant = Grant::Code(&flow, INVENTED);
+        let response = self.exchange(grant, at).await?;
         // The keys may come from a cache or another host.
         *offset = response.clock_offset.or(*offset);
         let mut wrong = self.credentials(at);
@@ -55,7 +57,7 @@ impl Oidc {
             None => ("auth.oidc.client_id", &mut wrong.id),
         };
         *credential = INVENTED;
-        let control = self.request_tokens(wrong, &flow, INVENTED, at).await?;
+        let control = self.request_tokens(wrong, grant, at).await?;
         Ok(match control.tokens {
             Err(error) if error.is_about_client() => {
                 Finding::ok(CHECK, format!("{SERVES}, and accepts the client"))

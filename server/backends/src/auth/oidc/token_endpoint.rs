@@ -37,6 +37,13 @@ pub struct Credentials<'a> {
     pub is_in_body: bool,
 }
 
+/// The credential that a request redeems.
+#[derive(Clone, Copy)]
+pub enum Grant<'a> {
+    Code(&'a Flow, &'a str),
+    Refresh(&'a str),
+}
+
 pub struct TokenResponse {
     pub tokens: Result<Value, ErrorResponse>,
     pub clock_offset: Option<i64>,
@@ -46,23 +53,22 @@ pub struct TokenResponse {
 #[derive(Debug, PartialEq)]
 pub struct ErrorResponse {
     status: StatusCode,
-    error: String,
+    pub error: String,
     description: String,
 }
 
 impl Oidc {
-    /// Sends the token request. The only error that it returns in the response is about the code.
+    /// Sends the token request. The only error that it returns in the response is about the grant.
     ///
     /// Authelia, Auth0 and Keycloak can restrict a client to one authentication method, which the
     /// metadata does not reveal. A rejected client therefore tries the other, and keeps it if it works.
     pub(super) async fn exchange(
         &self,
-        flow: &Flow,
-        code: &str,
+        grant: Grant<'_>,
         at: &Metadata,
     ) -> Result<TokenResponse, Outage> {
         let mut credentials = self.credentials(at);
-        let response = self.request_tokens(credentials, flow, code, at).await?;
+        let response = self.request_tokens(credentials, grant, at).await?;
         let first = match response.tokens {
             Err(error) if error.is_about_client() => error,
             _ => return response.unless_outage(),
@@ -70,7 +76,7 @@ impl Oidc {
         let mut responses = first.to_string();
         credentials.is_in_body = !credentials.is_in_body;
         if credentials.secret.is_some() && at.supports(credentials.is_in_body) {
-            let response = self.request_tokens(credentials, flow, code, at).await?;
+            let response = self.request_tokens(credentials, grant, at).await?;
             match &response.tokens {
                 Err(error) if *error == first => {}
                 Err(error) if error.is_about_client() || error.is_outage() => {
@@ -83,7 +89,10 @@ impl Oidc {
             }
         }
         Err(Outage::Client {
-            redirect_uri: flow.redirect_uri.clone(),
+            redirect_uri: match grant {
+                Grant::Code(flow, _) => flow.redirect_uri.clone(),
+                Grant::Refresh(_) => "of the sign-in".to_owned(),
+            },
             responses,
         })
     }
@@ -102,19 +111,27 @@ impl Oidc {
     pub(super) async fn request_tokens(
         &self,
         credentials: Credentials<'_>,
-        flow: &Flow,
-        code: &str,
+        grant: Grant<'_>,
         at: &Metadata,
     ) -> Result<TokenResponse, Outage> {
         let mut head = Request::post(&at.token_endpoint)
             .header(CONTENT_TYPE, FORM)
             .header(ACCEPT, "application/json");
-        let mut fields = vec![
-            ("grant_type", "authorization_code"),
-            ("code", code),
-            ("redirect_uri", &flow.redirect_uri),
-            ("code_verifier", &flow.verifier),
-        ];
+        let (mut fields, [own, verifier]) = match grant {
+            Grant::Code(flow, code) => (
+                vec![
+                    ("grant_type", "authorization_code"),
+                    ("code", code),
+                    ("redirect_uri", flow.redirect_uri.as_str()),
+                    ("code_verifier", flow.verifier.as_str()),
+                ],
+                [code, flow.verifier.as_str()],
+            ),
+            Grant::Refresh(token) => (
+                vec![("grant_type", "refresh_token"), ("refresh_token", token)],
+                [token, ""],
+            ),
+        };
         let id = credentials.id;
         match credentials.secret {
             Some(secret) if credentials.is_in_body => {
@@ -131,7 +148,7 @@ impl Oidc {
         let response = (self.client).exchange_with_headers(head, form(&fields), RESPONSE_BYTES);
         let (head, body) = response.await.map_err(failed)?;
         let body: Value = serde_json::from_slice(&body.map_err(failed)?).unwrap_or_default();
-        let secrets = [code, &flow.verifier, credentials.secret.unwrap_or_default()];
+        let secrets = [own, verifier, credentials.secret.unwrap_or_default()];
         let tokens = if head.status.is_success() && !body["error"].is_string() {
             Ok(body)
         } else {

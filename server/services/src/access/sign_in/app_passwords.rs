@@ -9,7 +9,7 @@ use meerkat_storage::StoreError;
 use meerkat_storage::records::decode;
 use sha2::{Digest, Sha256};
 use xmpp_core::BareJid;
-use xmpp_core::sasl::{SALT_BYTES, ScramHash, ScramSecret};
+use xmpp_core::sasl::{AuthError, SALT_BYTES, ScramHash, ScramSecret};
 
 use super::record::{BROWSER, PASSWORD, SignIns, StoredPassword, new_id};
 use super::{BrowserSession, COLLECTION, KEY, SignInError, read, update};
@@ -22,15 +22,15 @@ const NAME_CHARACTERS: usize = 64;
 /// Characters that are easy to type on a phone, without those that look alike.
 const ALPHABET: &[u8; 32] = b"abcdefghijkmnpqrstuvwxyz23456789";
 
-/// The valid passwords of an account, for one hash function.
+/// The valid passwords of an account, or else its expired ones, for one hash function.
 #[derive(Clone, Default)]
 pub struct AppPasswords {
     /// The SCRAM credentials of each, with the same salt and iteration count.
     pub secrets: Vec<ScramSecret>,
     /// The ID of each.
     pub ids: Vec<String>,
-    /// Whether the account is banned.
-    pub banned: bool,
+    /// The reason why even a correct one is refused.
+    pub refusal: Option<AuthError>,
 }
 
 impl AppPasswords {
@@ -56,14 +56,21 @@ impl Access {
                 return Ok(AppPasswords::default());
             };
             let (all, config) = (decode::<SignIns>(&item.value)?, self.config.load());
-            let (secrets, ids) = (all.passwords.iter())
-                .filter(|it| all.is_active(&it.id, jid, &config, router.now()))
+            let is_active =
+                |it: &&StoredPassword| all.is_active(&it.id, jid, &config, router.now());
+            let mut passwords = Vec::from_iter(all.passwords.iter().filter(is_active));
+            let mut refusal = item.banned.then_some(AuthError::AccountDisabled);
+            if passwords.is_empty() {
+                passwords.extend(all.passwords.iter().chain(&all.expired));
+                refusal = Some(AuthError::CredentialsExpired);
+            }
+            let (secrets, ids) = (passwords.into_iter())
                 .filter_map(|it| Some((all.secret(it, hash)?, it.id.clone())))
                 .unzip();
             Ok(AppPasswords {
                 secrets,
                 ids,
-                banned: item.banned,
+                refusal,
             })
         })
     }
@@ -112,6 +119,7 @@ impl Access {
                 name: name.to_owned(),
                 created: router.now(),
                 keys,
+                kept_until: None,
             };
             let add = |all: &mut SignIns| {
                 if !all.is_active(&browser.id, &browser.jid, &config, new.created) {

@@ -55,7 +55,7 @@ impl Access {
         Box::pin(async move {
             let redeemed =
                 (self.directory).query_provider(&flow.domain, |it| it.redeem(flow, code));
-            let user = redeemed.await??;
+            let user = redeemed.await??.ok_or(SignInError::NoOfflineAccess)?;
             // This token was issued just now, whatever the provider's clock shows.
             let user = ProviderUser {
                 issued: None,
@@ -79,7 +79,9 @@ impl Access {
         self.end_if_expired(&account.jid, account.number, now)
             .await?;
         let (session, cookie) = self.new_browser(&account.jid, browser, now);
-        let iterations = self.config.load().auth.scram_iterations;
+        let config = self.config.load_full();
+        let iterations = config.auth.scram_iterations;
+        let recheck = self.recheck_with(&account.jid, user.offline_token.as_deref(), now);
         let add = |all: &mut SignIns| {
             all.admit(user, now)?;
             all.forget_nonces(now);
@@ -93,7 +95,7 @@ impl Access {
             if all.salt.is_empty() {
                 (all.salt, all.iterations) = (random_id(), iterations);
             }
-            (all.signed_in, all.warned) = (Some(now), false);
+            all.extend(recheck.clone(), &config, now);
             all.browsers.push(session.clone());
             all.trim_browsers(MAX_BROWSERS, now);
             Ok(())

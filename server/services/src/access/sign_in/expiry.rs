@@ -1,5 +1,4 @@
-//! Ends issued credentials when their time is over. This server does not learn that the provider
-//! has disabled a user, so only this ends that user's access.
+//! Ends issued credentials when their time is over.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -18,15 +17,14 @@ use super::{COLLECTION, read, update};
 use crate::access::Access;
 
 const WARNING_TIME: Millis = 7 * DAY;
-/// The interval of the check of sessions if `auth.recheck_seconds` is "none".
+/// The interval of the checks if `auth.recheck_seconds` is "none".
 const RECHECK_SECONDS: u64 = 3_600;
-const PAGE: usize = 256;
+pub(super) const PAGE: usize = 256;
 
 impl Access {
     /// Spawns the job that closes this node's sessions whose passwords have expired.
     pub fn close_expired_sessions(self: &Arc<Self>, job: JobBuilder) {
-        let seconds = self.config.load().auth.recheck_seconds.at_most();
-        let job = job.every(Duration::from_secs(seconds.unwrap_or(RECHECK_SECONDS)));
+        let job = job.every(self.recheck_interval());
         job.spawn(self, |access| async move {
             let (router, mut failure) = (access.router()?, None);
             for session in router.local_sessions().all() {
@@ -38,6 +36,11 @@ impl Access {
             }
             NextStep::Regular.despite(failure)
         });
+    }
+
+    pub(super) fn recheck_interval(&self) -> Duration {
+        let seconds = self.config.load().auth.recheck_seconds.at_most();
+        Duration::from_secs(seconds.unwrap_or(RECHECK_SECONDS))
     }
 
     /// Removes the expired credentials of the next page of accounts, and notifies the users whose
@@ -75,18 +78,15 @@ impl Access {
         now: Millis,
     ) -> Result<(), StoreError> {
         let (router, config) = (self.router()?, self.config.load_full());
-        let has_expired = |all: &SignIns| all.expiry(&config).is_some_and(|time| time <= now);
-        if !has_expired(&read(&router, owner).await?) {
+        let seen = read(&router, owner).await?;
+        let mut rest = seen.clone();
+        rest.expire(&config, now);
+        if rest == seen {
             return Ok(());
         }
-        self.unregister_issued(jid, owner, &|_| true).await?;
-        let end = |all: &mut SignIns| {
-            if has_expired(all) {
-                all.passwords.clear();
-                all.signed_in = None;
-            }
-        };
-        update(&router, owner, end).await?;
+        let has_ended = |id: &str| rest.expired.iter().any(|it| it.id == id);
+        self.unregister_issued(jid, owner, &has_ended).await?;
+        update(&router, owner, |all| all.expire(&config, now)).await?;
         router.verify_sessions(jid).await;
         Ok(())
     }
@@ -94,10 +94,16 @@ impl Access {
     /// Returns true if a warning was due, and has been saved for the user.
     async fn warn_if_due(&self, jid: &BareJid, all: &SignIns, now: Millis) -> bool {
         let (config, domain) = (self.config.load_full(), jid.domain());
-        let is_needed =
-            !all.warned && all.app_passwords().next().is_some() && config.uses_single_sign_on(jid);
-        let notice = WARNING_TIME.min(Millis::from(config.auth.oidc.app_password_days) * DAY / 2);
-        let due = (all.expiry(&config)).filter(|expiry| is_needed && *expiry <= now + notice);
+        let is_needed = !all.warned && config.uses_single_sign_on(jid);
+        let is_near = |expiry: &Millis| {
+            let lifetime = expiry.saturating_sub(all.signed_in.unwrap_or(0));
+            *expiry <= now + WARNING_TIME.min(lifetime / 2)
+        };
+        let first = all
+            .app_passwords()
+            .map(|it| all.expiry_of(it, &config))
+            .min();
+        let due = first.filter(|expiry| is_needed && is_near(expiry));
         let (Some(expiry), Ok(router), Ok(from)) = (due, self.router(), Jid::parse(domain)) else {
             return false;
         };

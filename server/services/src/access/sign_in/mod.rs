@@ -8,6 +8,7 @@ mod binding;
 mod browsers;
 mod expiry;
 mod local_password;
+mod offline;
 mod rebinding;
 mod record;
 
@@ -39,6 +40,9 @@ pub enum SignInError {
     /// The password, the code or the token is not valid.
     #[error("the credentials are wrong")]
     Wrong,
+    /// The sign-in must be repeated without the request for offline access.
+    #[error("the provider refuses offline access")]
+    NoOfflineAccess,
     /// The name has had another holder, or has rights.
     #[error(
         "the account exists already, or its name is protected, reserved or deleted; run `meerkatctl account approveSignIn`"
@@ -206,6 +210,7 @@ impl Access {
 /// Returns an item of [`COLLECTION`] without the keys of its credentials, for an export.
 pub fn without_keys(item: &[u8]) -> Result<Bytes, StoreError> {
     let mut all: SignIns = decode(item)?;
+    (all.recheck, all.expired) = (None, Vec::new());
     all.passwords.iter_mut().for_each(|it| it.keys.clear());
     all.browsers
         .iter_mut()
@@ -221,8 +226,8 @@ pub(crate) async fn list(
     owner: AccountNumber,
 ) -> Result<Vec<IssuedCredential>, StoreError> {
     let all = read(router, owner).await?;
-    let expiry = all.expiry(config).unwrap_or_default();
-    let passwords = (all.app_passwords()).map(|it| (&it.id, &it.name, it.created, expiry));
+    let passwords =
+        (all.app_passwords()).map(|it| (&it.id, &it.name, it.created, all.expiry_of(it, config)));
     let browsers = (all.browsers.iter()).map(|it| (&it.id, &it.name, it.created, it.expires));
     let active = passwords
         .chain(browsers)

@@ -1,5 +1,5 @@
 //! The item with an account's sign-ins. It is one item, so that no password can be created by a
-//! browser session that a concurrent recovery has ended. It contains nothing that permits a login.
+//! browser session that a concurrent recovery has ended. Its only secret is sealed.
 
 use meerkat_base::time::{DAY, Millis};
 use meerkat_config::{AuthBackend, Config};
@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
 
 use crate::accounts::bindings::Rebinding;
+use crate::sealed::Sealed;
 
 /// The prefixes of the IDs of issued credentials.
 pub const PASSWORD: &str = "password/";
@@ -22,6 +23,8 @@ pub struct SignIns {
     pub rebinding: Rebinding,
     /// The last sign-in at the provider. `None` once everything that it granted has expired.
     pub signed_in: Option<Millis>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub recheck: Option<Recheck>,
     /// Whether the user has been notified that the app passwords are about to expire.
     pub warned: bool,
     /// The last recovery. The provider's tokens, JWTs and certificates from before it are refused.
@@ -34,8 +37,21 @@ pub struct SignIns {
     pub iterations: u32,
     /// The app passwords and those of the web client, oldest first.
     pub passwords: Vec<StoredPassword>,
+    /// The passwords that ended last. An app that still has one is not guessing.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub expired: Vec<StoredPassword>,
     /// The browser sessions, oldest first.
     pub browsers: Vec<StoredBrowser>,
+}
+
+/// The means of learning that the provider has disabled the user. A sign-in at an earlier release
+/// has no entry.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Recheck {
+    OfflineToken(Sealed),
+    /// The provider cannot be asked, so the user must soon sign in again.
+    ImpossibleSince(Millis),
 }
 
 /// The provider's user to whom an account belongs.
@@ -58,6 +74,9 @@ pub struct StoredPassword {
     pub created: Millis,
     /// The name of each hash function, with StoredKey and ServerKey in base64.
     pub keys: Vec<(String, String, String)>,
+    /// The expiry that an earlier release has given it, which no sign-in shortens.
+    #[serde(default, rename = "keptUntil", skip_serializing_if = "Option::is_none")]
+    pub kept_until: Option<Millis>,
 }
 
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -80,9 +99,41 @@ pub struct StoredBrowser {
 }
 
 impl SignIns {
-    /// Returns the time at which all app passwords expire.
-    pub fn expiry(&self, config: &Config) -> Option<Millis> {
-        Some(self.signed_in? + Millis::from(config.auth.oidc.app_password_days) * DAY)
+    /// Returns the time at which the last sign-in expires.
+    fn expiry(&self, config: &Config) -> Option<Millis> {
+        let latest = self.signed_in? + Millis::from(config.auth.oidc.app_password_days) * DAY;
+        let days = config.auth.fast.reauthenticate_days.at_most();
+        Some(match (&self.recheck, days) {
+            (Some(Recheck::ImpossibleSince(time)), Some(days)) => latest.min(time + days * DAY),
+            _ => latest,
+        })
+    }
+
+    pub fn expiry_of(&self, password: &StoredPassword, config: &Config) -> Millis {
+        self.expiry(config).max(password.kept_until).unwrap_or(0)
+    }
+
+    /// Records a sign-in at the provider, which extends the passwords.
+    pub fn extend(&mut self, recheck: Recheck, config: &Config, now: Millis) {
+        let earlier = self.expiry(config).filter(|_| self.recheck.is_none());
+        for password in &mut self.passwords {
+            password.kept_until = password.kept_until.or(earlier);
+        }
+        (self.signed_in, self.recheck, self.warned) = (Some(now), Some(recheck), false);
+    }
+
+    /// Ends the passwords and the sign-in, as far as they have expired at this time.
+    pub fn expire(&mut self, config: &Config, now: Millis) {
+        let all = std::mem::take(&mut self.passwords).into_iter();
+        let (ended, kept): (Vec<_>, Vec<_>) = all.partition(|it| self.expiry_of(it, config) <= now);
+        self.passwords = kept;
+        if !ended.is_empty() {
+            (self.expired, self.warned) = (ended, false);
+            self.expired.iter_mut().for_each(|it| it.name.clear());
+        }
+        if self.expiry(config).is_some_and(|time| time <= now) {
+            (self.signed_in, self.recheck) = (None, None);
+        }
     }
 
     /// Returns whether an app password or a browser session is valid.
@@ -93,8 +144,7 @@ impl SignIns {
             return all.any(|it| it.id == id && now < it.expires && it.backend == backend.as_str());
         }
         backend == AuthBackend::Oidc
-            && self.expiry(config).is_some_and(|expiry| now < expiry)
-            && self.passwords.iter().any(|it| it.id == id)
+            && (self.passwords.iter()).any(|it| it.id == id && now < self.expiry_of(it, config))
     }
 
     /// Removes the app passwords and browser sessions with these IDs.

@@ -18,13 +18,13 @@ impl Negotiator {
         if self.may_log_in(account).await {
             read = self.c2s.access.app_passwords(account, hash).await.ok();
         }
-        let lookup = match read.as_ref().map(|all| (all.secrets.first(), all.banned)) {
+        let lookup = match read.as_ref().map(|all| (all.secrets.first(), all.refusal)) {
             None => Lookup::Unavailable,
             Some((None, _)) => Lookup::Missing,
-            Some((Some(first), false)) => Lookup::Found(first.clone()),
-            Some((Some(first), true)) => Lookup::Refused {
+            Some((Some(first), None)) => Lookup::Found(first.clone()),
+            Some((Some(first), Some(error))) => Lookup::Refused {
                 secret: first.clone(),
-                error: AuthError::AccountDisabled,
+                error,
             },
         };
         // A client must not add credentials of its own (XEP-0480).

@@ -93,7 +93,9 @@ impl PageError {
             SignIn(SignInError::Account(AccountError::BadPassword)) => {
                 (StatusCode::BAD_REQUEST, "passwordInvalid")
             }
-            SignIn(SignInError::Account(_)) => (StatusCode::SERVICE_UNAVAILABLE, "unavailable"),
+            SignIn(SignInError::Account(_) | SignInError::NoOfflineAccess) => {
+                (StatusCode::SERVICE_UNAVAILABLE, "unavailable")
+            }
             PageError::Unconfirmed => (StatusCode::BAD_REQUEST, "wrongConfirmation"),
             PageError::SelfService(error) => match error {
                 SelfServiceError::NotAllowed => (StatusCode::FORBIDDEN, "notAllowed"),

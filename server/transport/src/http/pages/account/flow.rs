@@ -12,7 +12,7 @@ use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use meerkat_base::percent;
 use meerkat_base::random::random_id;
-use meerkat_services::access::sign_in::FLOW_LIFETIME;
+use meerkat_services::access::sign_in::{FLOW_LIFETIME, SignInError};
 use meerkat_storage::openid::{CALLBACK_PATH, Flow};
 use xmpp_core::BareJid;
 use xmpp_core::stream_error::printable;
@@ -26,6 +26,8 @@ use crate::http::response::set;
 
 const FLOW_COOKIE: &str = "meerkat-sign-in";
 const MAX_FLOWS: usize = 4;
+/// The start of the cookie of a flow that requests no offline access.
+const ONLINE: &str = "~";
 
 /// Redirects the browser to the provider.
 pub async fn begin(visit: Visit) -> Response {
@@ -48,7 +50,13 @@ pub async fn complete(visit: Visit) -> Response {
         (visit.limit_failures(&account, redeem(&visit, begun.as_ref()))).await
     };
     let domain = begun.as_ref().map_or(&visit.domain, |it| &it.0.domain);
-    (sign_in.await).unwrap_or_else(|error| refuse(&visit, domain, &error))
+    match (sign_in.await, &begun) {
+        (Err(PageError::SignIn(SignInError::NoOfflineAccess)), Some((_, next))) => {
+            let domain = percent::encode(domain);
+            redirect(&format!("login?next={next}&domain={domain}&moved&online"))
+        }
+        (outcome, _) => outcome.unwrap_or_else(|error| refuse(&visit, domain, &error)),
+    }
 }
 
 async fn to_provider(visit: &Visit) -> Result<Response, PageError> {
@@ -71,7 +79,8 @@ async fn to_provider(visit: &Visit) -> Result<Response, PageError> {
         return Ok(redirect(&url));
     }
     let (random, now) = (random_id() + &random_id(), visit.site.c2s.now());
-    let cookie = format!("{random}.{now}.{next}.{domain}");
+    let mode = visit.parameter("online").map_or("", |_| ONLINE);
+    let cookie = format!("{mode}{random}.{now}.{next}.{domain}");
     let (flow, _) = flow_of(&cookie, visit).ok_or(PageError::State)?;
     let mut response = redirect(&visit.access().begin_sign_in(&flow).await?);
     let flows = Vec::from_iter(
@@ -85,7 +94,8 @@ async fn to_provider(visit: &Visit) -> Result<Response, PageError> {
 }
 
 async fn redeem(visit: &Visit, begun: Option<&(Flow, String)>) -> Result<Response, PageError> {
-    let (flow, path) = begun.ok_or(PageError::State)?;
+    let (flow, next) = begun.ok_or(PageError::State)?;
+    let path = path_of(next, visit).ok_or(PageError::OtherTarget)?;
     // RFC 9207 section 2.4.
     let issuer = visit.parameter("iss");
     if issuer.is_some_and(|issuer| !visit.config.auth.oidc.is_issuer(&issuer)) {
@@ -93,6 +103,9 @@ async fn redeem(visit: &Visit, begun: Option<&(Flow, String)>) -> Result<Respons
     }
     let Some(code) = visit.parameter("code") else {
         let text = |name| printable(&visit.parameter(name).unwrap_or_default());
+        if flow.wants_offline_access && text("error") == "invalid_scope" {
+            return Err(SignInError::NoOfflineAccess.into());
+        }
         return Err(PageError::Provider(
             text("error"),
             text("error_description"),
@@ -104,7 +117,7 @@ async fn redeem(visit: &Visit, begun: Option<&(Flow, String)>) -> Result<Respons
         .sign_in_with_code(flow, &code, &browser)
         .await?;
     let mut response = if flow.domain == visit.domain {
-        redirect(path)
+        redirect(&path)
     } else {
         let separator = if path.contains('?') { '&' } else { '?' };
         redirect(&format!(
@@ -133,7 +146,7 @@ fn begun_flows(visit: &Visit) -> impl Iterator<Item = &str> {
         .take(MAX_FLOWS)
 }
 
-/// Returns the flow of a cookie that has not expired, and the path to which it leads.
+/// Returns the flow of a cookie that has not expired, and its target.
 fn flow_of(cookie: &str, visit: &Visit) -> Option<(Flow, String)> {
     let [_, time, next, domain] = Vec::from_iter(cookie.splitn(4, '.'))[..] else {
         return None;
@@ -151,8 +164,9 @@ fn flow_of(cookie: &str, visit: &Visit) -> Option<(Flow, String)> {
         state: derive("state"),
         nonce: derive("nonce"),
         verifier: derive("verifier"),
+        wants_offline_access: !cookie.starts_with(ONLINE),
     };
-    Some((flow, path_of(next, visit)?))
+    Some((flow, next.to_owned()))
 }
 
 /// Returns the path to which the user returns, for a value of the parameter `next`.
