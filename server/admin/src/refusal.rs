@@ -180,6 +180,7 @@ impl From<AccountError> for Refusal {
             AccountError::Missing(_) => Code::NotFound,
             AccountError::ExternallyManaged(_)
             | AccountError::Banned(_)
+            | AccountError::BareName(_)
             | AccountError::Expired
             | AccountError::OtherPerson(_) => Code::NotAllowed,
             AccountError::Busy => Code::Busy,

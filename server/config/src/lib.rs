@@ -13,6 +13,7 @@ mod suggestions;
 mod schema;
 mod acme;
 mod admin;
+mod bare_names;
 mod changes;
 mod check;
 mod cluster;
@@ -66,6 +67,7 @@ use std::path::Path;
 
 pub use acme::*;
 pub use admin::*;
+pub use bare_names::NameSource;
 pub use changes::{Change, diff, reloaded};
 pub use cluster::*;
 pub use cold::*;

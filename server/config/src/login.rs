@@ -274,9 +274,6 @@ settings! {
         /// With `claim = "email"`: "required" accepts only tokens whose `email_verified` is true,
         /// "if-present" also those without that claim, and "ignored" all of them.
         restart email_verification: EmailVerification = EmailVerification::Required;
-        /// Accept only tokens whose claim is a JID with its domain. If false, a token with a bare
-        /// name logs in to that name on every domain that has the same key.
-        restart require_domain: bool = false;
     }
 }
 

@@ -46,6 +46,10 @@ static REMOVED_KEYS: &[RemovedKey] = &[
         false,
         "members need a room's password to read it",
     ),
+    RemovedKey {
+        path: "auth.jwt.require_domain",
+        unsafe_value: None,
+    },
 ];
 
 impl RemovedKey {

@@ -2,8 +2,8 @@
 //! `meerkatctl config convert` report it. It needs neither a server, nor a database, nor DNS.
 
 use meerkat_config::{
-    AuthBackend, ClientCertificates, Config, Domain, HttpListener, HttpTls, Mechanism, TlsMode,
-    is_local_host,
+    AuthBackend, ClientCertificates, Config, Domain, HttpListener, HttpTls, Mechanism, NameSource,
+    ReachLevel, TlsMode, is_local_host,
 };
 use meerkat_net::tls::{CertificateErrorKind, is_public_name, names_domain, pem};
 
@@ -35,6 +35,12 @@ enum Gap {
          `extra_paths` or `former_paths` takes its path or that of the account page"
     )]
     NoAdminSite,
+    #[error(
+        "auth.{0}: a name without a domain logs in to only one of {1}: the one with the oldest \
+         account, unless `meerkatctl domain setHome` selects another; the others need tokens, \
+         certificates or an LDAP filter with the domain"
+    )]
+    SharedNames(NameSource, String),
     #[error("{listeners}: there is no listener for {}; add one, or disable what you do not need", .services.join(", "))]
     NoListener {
         listeners: &'static str,
@@ -48,6 +54,7 @@ pub fn warnings(config: &Config) -> Vec<String> {
     let files = meerkat_config::unreadable_files(config);
     let gaps = (certificate_gap(config).into_iter())
         .chain(login_gap(config))
+        .chain(shared_name_gaps(config))
         .chain((config.admin.site && !config.supports_admin_site()).then_some(Gap::NoAdminSite))
         .chain(listener_gaps(config));
     (files.iter().map(ToString::to_string))
@@ -86,6 +93,30 @@ fn login_gap(config: &Config) -> Option<Gap> {
     }
     let can_log_in = |host: &Domain| channels.iter().any(|channel| channel.admits(config, host));
     domains_that(config, |host| !can_log_in(host)).map(Gap::NoMechanism)
+}
+
+/// A group can also isolate a domain, which only the database shows.
+fn shared_name_gaps(config: &Config) -> impl Iterator<Item = Gap> {
+    let is_isolated = |host: &&str| {
+        let levels = [
+            config.domain(host).modules.reach.level,
+            Some(config.modules.reach.level),
+        ];
+        levels
+            .iter()
+            .any(|it| matches!(it, Some(ReachLevel::Domain | ReachLevel::Contacts)))
+    };
+    config
+        .shared_names()
+        .into_iter()
+        .filter_map(move |(source, set)| {
+            let is_limited = match source {
+                NameSource::Jwt => config.auth.jwt.claim != "email",
+                _ => set.iter().any(is_isolated),
+            };
+            let named = domains_that(config, |host| is_limited && set.contains(&host.as_str()));
+            Some(Gap::SharedNames(source, named?))
+        })
 }
 
 /// A way for clients to connect, with the properties that decide which mechanisms it offers.

@@ -65,6 +65,13 @@ impl Node {
         }
         self.watch_renewals(draining("renewal check"));
         Task::job("ACME").spawn(node().order_certificates());
+        if !self.config().shared_names().is_empty() {
+            let job = self.job("home domains").at_start();
+            job.spawn(&self.directory, |accounts| async move {
+                accounts.choose_home_domains().await?;
+                Ok(NextStep::Never)
+            });
+        }
         self.directory.recheck_sessions(draining("account recheck"));
         if config.uses_auth_backend(AuthBackend::Ldap) {
             let (accounts, live) = (self.directory.clone(), self.config.clone());

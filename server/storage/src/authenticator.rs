@@ -107,6 +107,8 @@ pub struct VerifiedIdentity {
 pub struct BackendLogin {
     /// The digest of the password's [`PasswordStamp`], if the backend has one.
     pub password_stamp: Option<u32>,
+    /// Whether a token has named the account's domain.
+    pub has_domain: bool,
 }
 
 impl BackendLogin {

@@ -61,6 +61,8 @@ pub struct Flow {
 pub struct ProviderUser {
     /// The account that the configured claim names.
     pub account: BareJid,
+    /// Whether the claim has that account's domain.
+    pub has_domain: bool,
     /// The user's identity.
     pub subject: Subject,
     /// The same identity as an access token states it, to which the account may be bound instead.

@@ -522,6 +522,7 @@ fn refusal(error: &AccountError) -> StanzaError {
         AccountError::NotServed(_) => StanzaError::service_unavailable(),
         AccountError::ExternallyManaged(_)
         | AccountError::Banned(_)
+        | AccountError::BareName(_)
         | AccountError::Expired
         | AccountError::OtherPerson(_) => StanzaError::not_allowed(),
         AccountError::Busy => retry_later_error(),

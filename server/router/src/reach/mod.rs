@@ -93,6 +93,11 @@ impl Router {
         self.reach.policy.load().lists(account)
     }
 
+    /// Returns whether a level separates all accounts of a domain from the other served domains.
+    pub fn is_isolated(&self, domain: &str) -> bool {
+        self.reach.policy.load().isolates(domain)
+    }
+
     /// Returns whether an account has a narrower level than a room or a service.
     pub fn is_more_limited(&self, account: &Jid, service: &Jid) -> bool {
         self.is_reach_limited() && (self.reach.policy.load()).is_narrower(account, service, self)

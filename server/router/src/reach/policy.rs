@@ -79,6 +79,16 @@ impl ReachPolicy {
         self.by_group.contains_key(account)
     }
 
+    pub(super) fn isolates(&self, domain: &str) -> bool {
+        let own = self.by_domain.get(domain).unwrap_or(&self.general).levels;
+        let levels = self
+            .by_group
+            .get(domain)
+            .into_iter()
+            .fold(own, Levels::union);
+        levels.domain || levels.contacts
+    }
+
     pub(super) fn has_limits(&self) -> bool {
         let domains = self.by_domain.values().chain([&self.general]);
         let mut all = domains

@@ -6,6 +6,7 @@ use std::time::Duration;
 use meerkat_base::future::Fut;
 use meerkat_base::refresh::{RefreshKind, RefreshTracker};
 use meerkat_base::task::{JobBuilder, NextStep, StepResult, Worker};
+use meerkat_config::{CertificateField, NameSource};
 use meerkat_net::tls::{ClientCertificate, ClientTrust, ClientTrustError};
 use meerkat_router::access::{Credentials, Denial, SaltDigest};
 use tokio::sync::Notify;
@@ -33,6 +34,7 @@ impl Access {
         certificate: Arc<ClientCertificate>,
     ) -> Fut<'a, Result<Credentials, AccountError>> {
         Box::pin(async move {
+            self.check_common_name(jid, &certificate).await?;
             let missing = || AccountError::Missing(jid.clone());
             if self.directory.is_deleted_or_disabled(jid).await? {
                 return Err(missing());
@@ -70,6 +72,32 @@ impl Access {
                 ..Credentials::default()
             })
         })
+    }
+
+    /// Fails if only a common name without a domain names the account, outside its home domain. A
+    /// CA that is constrained to this domain supplies the domain.
+    async fn check_common_name(
+        &self,
+        jid: &BareJid,
+        certificate: &ClientCertificate,
+    ) -> Result<(), AccountError> {
+        let (config, source) = (self.config.load_full(), NameSource::Certificates);
+        let names_it = |field: &CertificateField| {
+            *field != CertificateField::CommonName
+                && certificate.accounts(*field, jid.domain()).contains(jid)
+        };
+        // The reserved domain stands for a home domain that is no longer served.
+        let domains = || {
+            config
+                .domains_with(source)
+                .chain([cluster::RESERVED_DOMAIN])
+        };
+        if config.auth.certificates.identity.iter().any(names_it)
+            || !(self.certificates.trust).fits_other_domain(certificate, jid, domains())
+        {
+            return Ok(());
+        }
+        self.directory.check_bare_name(source, jid.domain()).await
     }
 
     /// Reads the CAs and revocation lists again, and logs an error. Performs blocking I/O.

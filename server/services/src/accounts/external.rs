@@ -133,6 +133,8 @@ impl AccountManager {
             Ok(_) | Err(BadSecret::Wrong) => return Ok(None),
             Err(BadSecret::Expired) => return Err(AccountError::Expired),
         };
+        let checked = self.check_domain(domain, identified.login.has_domain).await;
+        checked.inspect_err(|reason| tracing::info!(user, domain, %reason, "login rejected"))?;
         if !self.ensure_row(&identified.account).await? {
             return Err(AccountError::Banned(identified.account));
         }
@@ -184,6 +186,9 @@ impl AccountManager {
         jid: &BareJid,
         login: &BackendLogin,
     ) -> Result<bool, AccountError> {
+        if self.is_external(jid) && self.is_other_domain(jid.domain(), login.has_domain).await? {
+            return Ok(true);
+        }
         Ok(match self.standing(jid).await? {
             Standing::Active(now) => now
                 .zip(login.password_stamp)

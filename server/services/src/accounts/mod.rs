@@ -6,6 +6,7 @@ pub mod bindings;
 mod domain_admins;
 pub mod external;
 pub mod hashing;
+mod home_domain;
 mod import;
 pub mod names;
 mod outsiders;
@@ -77,6 +78,11 @@ pub enum AccountError {
     /// The secret is correct, but the backend has given the account's name to another person.
     #[error("the account {0} belongs to another person; see `meerkatctl account releaseSignIn`")]
     OtherPerson(BareJid),
+    /// The credential has no domain, and another domain is the home of such names.
+    #[error(
+        "a name without a domain logs in only to {0}; put the domain into the token, the certificate or auth.ldap.filter, or run `meerkatctl domain setHome`"
+    )]
+    BareName(String),
     /// The secret is authentic, but no longer valid.
     #[error("the password or token has expired")]
     Expired,

@@ -83,6 +83,8 @@ impl AccountManager {
         }
         let standing = self.standing(jid).await?;
         let is_gone = standing == Standing::Gone;
+        // A certificate has its own check of the domain.
+        let is_foreign = self.is_other_domain(jid.domain(), false).await == Ok(true);
         let is_outdated = |own: Option<u32>| match (standing, own) {
             (Standing::Active(Some(now)), Some(own)) => now.is_exact && now.digest != own,
             _ => false,
@@ -91,7 +93,9 @@ impl AccountManager {
             let is_known = known
                 .iter()
                 .any(|it| it.password_stamp == one.password_stamp);
-            is_gone || (is_known && is_outdated(one.password_stamp))
+            is_gone
+                || (is_foreign && one.certificate.is_none())
+                || (is_known && is_outdated(one.password_stamp))
         };
         // Push notifications can carry messages. They stop first, because a closed session's queue
         // would trigger them.
@@ -101,7 +105,7 @@ impl AccountManager {
             unregistered = push::change(&router, jid, owner, &unregister).await;
         }
         for (session, stamp) in sessions.iter().zip(stamps) {
-            if is_gone {
+            if is_gone || (is_foreign && session.credentials().certificate.is_none()) {
                 session.kick(Some(REASON));
             } else if is_outdated(stamp) {
                 session.deny(Denial::PasswordChanged);

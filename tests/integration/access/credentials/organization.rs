@@ -182,6 +182,7 @@ impl Organization {
         };
         let verified = ProviderUser {
             account,
+            has_domain: false,
             subject,
             other_subject: None,
             issued: None,

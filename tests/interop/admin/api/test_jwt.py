@@ -23,11 +23,17 @@ def accepts(server, domain, secret, **claims):
     return is_accepted
 
 
+def predictions(server):
+    command = [server.program, "--check", "--config", server.config, "--data", server.data]
+    output = subprocess.run(command, capture_output=True, text=True, check=True).stdout
+    return [line for line in output.splitlines() if "domain setHome" in line]
+
+
 def test_a_domain_with_its_own_key_or_audience_shares_no_tokens(start_server):
     domains = [{"name": OTHER_DOMAIN, "auth": {"jwt": {"secret": OWN}}},
                {"name": SUBDOMAIN, "auth": {"jwt": {"audience": "a"}}}]
     server = start_server({"auth": JWT, "domain": domains})
-    assert "unsafe combination" not in server.log_text()
+    assert not predictions(server)
     tokens = {DOMAIN: {"secret": GENERAL}, OTHER_DOMAIN: {"secret": OWN}, SUBDOMAIN: {"secret": GENERAL, "aud": "a"}}
     for owner, token in tokens.items():
         assert [domain for domain in tokens if accepts(server, domain, **token)] == [owner]
@@ -41,14 +47,51 @@ def test_a_domain_with_its_own_key_or_audience_shares_no_tokens(start_server):
     assert accepts(server, OTHER_DOMAIN, OWN, jti="not remembered")
 
 
-def test_a_full_jid_logs_in_to_one_domain_and_can_be_required(start_server):
+def restart(server, settings):
+    server.stop()
+    server.configure(settings)
+    server.start()
+
+
+def test_a_bare_name_logs_in_to_the_home_domain_only(start_server):
     server = start_server({"auth": {**JWT, "jwt": {"secret": GENERAL, "require_domain": True}}})
-    assert "warnings" not in server.call("domain/add", domain="added.example")
-    assert "unsafe combination" not in server.log_text()
-    assert accepts(server, DOMAIN, GENERAL, sub=f"ann@{DOMAIN}")
+    server.call("domain/add", domain="added.example")
+    [warning] = predictions(server)
+    assert warning.startswith("# warning: auth.jwt: ") and OTHER_DOMAIN in warning
+    # Neither the first attempt nor the first account decides.
+    with logged(server, f"logs in only to {DOMAIN}"):
+        assert not accepts(server, OTHER_DOMAIN, GENERAL)
+    assert accepts(server, OTHER_DOMAIN, GENERAL, sub=f"ann@{OTHER_DOMAIN}")
     assert not accepts(server, OTHER_DOMAIN, GENERAL, sub=f"ann@{DOMAIN}")
-    with logged(server, "auth.jwt.require_domain"):
-        assert not accepts(server, DOMAIN, GENERAL)
+    assert accepts(server, DOMAIN, GENERAL)
+    for domain in (OTHER_DOMAIN, "added.example"):
+        foreign = holder(server, "bob", domain)
+        assert Visitor(server).post("login", user=foreign.jid, password=foreign.password).status == 403
+        checked = server.run_ctl("account", "checkPassword", "--user", foreign.jid, "--password", foreign.password)
+        assert "setHome" in checked.stderr
+        assert server.run_ctl("account", "checkUser", "--user", foreign.jid).returncode == 1
+    assert condition(holder(server, domain=OTHER_DOMAIN), "OAUTHBEARER") == "not-authorized"
+
+    # Neither a new order, a new key nor the removal of the home domain passes the names on.
+    for hosts in ([OTHER_DOMAIN], [OTHER_DOMAIN, DOMAIN]):
+        restart(server, {"general": {"hosts": hosts, "admins": []}, "auth": {**JWT, "jwt": {"secret": OWN}}})
+        assert not accepts(server, OTHER_DOMAIN, OWN)
+    bare, full, browser = holder(server, secret=OWN), holder(server, "bob", secret=OWN, sub=f"bob@{DOMAIN}"), Visitor(server)
+    tokens = [(one, device_token(one)) for one in (bare, full)]
+    assert browser.post("login", user=bare.jid, password=bare.password).status == 200
+    tenant = server.create_token("admin", OTHER_DOMAIN)
+    assert server.post("domain/setHome", {"domain": OTHER_DOMAIN}, tenant).status == 403
+    assert all(token_logs_in(*one) for one in tokens) and browser.get("details").status == 200
+    server.ctl("domain", "setHome", OTHER_DOMAIN)
+    assert accepts(server, OTHER_DOMAIN, OWN) and not logs_in(bare)
+    assert [token_logs_in(*one) for one in tokens] == [False, True] and browser.get("details").status == 401
+
+
+def test_a_new_domain_does_not_get_the_bare_names_of_an_earlier_one(start_server):
+    server = start_server({"general": {"hosts": [DOMAIN]}, "auth": JWT})
+    assert accepts(server, DOMAIN, GENERAL) and not predictions(server)
+    restart(server, {"general": {"hosts": [OTHER_DOMAIN, DOMAIN]}, "auth": JWT})
+    assert not accepts(server, OTHER_DOMAIN, GENERAL) and accepts(server, DOMAIN, GENERAL)
 
 
 @pytest.mark.parametrize("hosts, own, error", [
@@ -102,7 +145,7 @@ def check_recovery(server, other):
         assert not accepts(other, DOMAIN, GENERAL)
     assert not accepts(other, DOMAIN, GENERAL, iat=stolen["iat"] * 1000)
     # Other accounts need no iat.
-    assert accepts(other, OTHER_DOMAIN, GENERAL)
+    assert accepts(other, OTHER_DOMAIN, GENERAL, sub=f"ann@{OTHER_DOMAIN}")
 
 
 def test_a_recovery_ends_the_earlier_jwts(start_server):

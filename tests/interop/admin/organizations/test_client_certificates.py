@@ -173,11 +173,37 @@ def test_certificate_names_the_account(fleet):
         assert fleet.account_of(certificate, authzid) == account
 
 
+def test_isolated_domain_shares_no_common_names(tmp_path, name_server):
+    def is_accepted(certificate, domain):
+        try:
+            on_stream(fleet, lambda stream: stream.authenticate_externally(""), domain, fleet.required, certificate)
+        except Refused:
+            return False
+        return True
+
+    with Fleet(tmp_path, name_server) as fleet:
+        fleet.configure({"identity": ["common_name"]})
+        fleet.ctl("server", "reload")
+        for domain in (DOMAIN, OTHER_DOMAIN):
+            fleet.account("sensor", domain, is_exact=True)
+        bare, full = (fleet.ca.issue(subject=f"/CN={name}") for name in ("sensor", f"sensor@{OTHER_DOMAIN}"))
+        assert is_accepted(bare, OTHER_DOMAIN)
+        fleet.ctl("group", "create", "--name", "All", "--everyone", "--reach", "domain", "--domain", OTHER_DOMAIN)
+        with logged(fleet, "domain setHome"):
+            assert not is_accepted(bare, OTHER_DOMAIN)
+        assert is_accepted(bare, DOMAIN) and is_accepted(full, OTHER_DOMAIN)
+
+        pki = Pki(tmp_path)
+        ca = pki.ca(nameConstraints=f"critical,permitted;email:{OTHER_DOMAIN}")
+        own = install_chain(fleet, Chain(pki.leaf(ca, subject="/CN=sensor", subjectAltName=None), lists=[ca.publish()]))
+        assert is_accepted(own, OTHER_DOMAIN) and not is_accepted(own, DOMAIN)
+
+
 def test_recovery_and_deletion_end_the_earlier_certificates(fleet):
     device = fleet.account()
     stolen = fleet.ca.issue(xmpp_addr(device.jid))
     assert fleet.account_of(stolen) == device.jid
-    assert "certificates must be issued again" in fleet.ctl("account", "recover", "--user", device.jid, "--password", "the next one")
+    assert "must be issued again" in fleet.ctl("account", "recover", "--user", device.jid, "--password", "the next one")
     renewed = fleet.ca.issue(xmpp_addr(device.jid))
     with logged(fleet, "issue one with a later notBefore"), pytest.raises(Refused, match="credentials-expired"):
         on_stream(fleet, lambda stream: stream.authenticate_externally(""), port=fleet.required, certificate=stolen)

@@ -1,10 +1,10 @@
 """Changes in an LDAP directory end the access that earlier logins have obtained."""
 
 import pytest
-from meerkat_tests.server import DOMAIN, Account
+from meerkat_tests.server import DOMAIN, OTHER_DOMAIN, SUBDOMAIN, Account
 from meerkat_tests.waiting import eventually
 from support.directories import PASSWORD, SUFFIX, Slapd, dn_of, person
-from support.logins import device_token, on_stream, token_logs_in
+from support.logins import device_token, logs_in, on_stream, token_logs_in
 from support.openid import Visitor
 
 NEXT_PASSWORD = "Secret-in-LDAP-2"
@@ -62,3 +62,20 @@ def test_new_password_ends_what_the_old_one_has_obtained(tmp_path, start_server,
             assert not has_push(juliet)
         juliet = Account(server, juliet.jid, NEXT_PASSWORD)
         assert token_logs_in(juliet, device_token(juliet))
+
+
+def test_isolated_domain_shares_no_ldap_users(tmp_path, start_server, log_in):
+    with directory(tmp_path) as slapd:
+        server = start_server({"auth": slapd.settings() | {"recheck_seconds": 1}})
+        users = [Account(server, f"juliet@{domain}", PASSWORD) for domain in (DOMAIN, SUBDOMAIN, OTHER_DOMAIN)]
+        assert all(logs_in(user) for user in users)
+        token, session = device_token(users[2]), log_in(users[2])
+        server.ctl("group", "create", "--name", "All", "--everyone", "--reach", "domain", "--domain", OTHER_DOMAIN)
+        assert [logs_in(user) for user in users] == [True, True, False] and not token_logs_in(users[2], token)
+        session.experiences("disconnected")
+
+        server.stop()
+        slapd.replace(dn_of("juliet"), "mail", users[2].jid)
+        server.configure({"auth": slapd.settings(filter="(mail=*@{domain})")})
+        server.start()
+        assert [logs_in(user) for user in users] == [False, False, True]

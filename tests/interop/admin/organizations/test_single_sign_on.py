@@ -7,7 +7,7 @@ import pytest
 from meerkat_tests.server import ADMIN, DOMAIN, OTHER_DOMAIN, Account, Server, unique
 from meerkat_tests.waiting import eventually
 from support.clusters import start_cluster, storage
-from support.logins import bearer, finding, gajim, logged, logs_in, output_of, tokio_xmpp
+from support.logins import bearer, condition, finding, gajim, logged, logs_in, output_of, tokio_xmpp
 from support.openid import CLIENT_SECRET, Provider, Visitor, user
 
 SIGNED_IN = 303
@@ -265,6 +265,29 @@ def test_settings_admit_another_domain_and_other_clients(tmp_path, start_server)
                 assert Visitor(server).sign_in(name) == 403
         assert bearer(server, provider.access_token("nurse@verona.example", aud="chat", azp="our-app")) == "success"
         assert bearer(server, provider.access_token("nurse@verona.example", azp="wiki"))["status"] == "invalid_token"
+
+
+def test_isolated_domain_shares_no_usernames(tmp_path, start_server):
+    def sign_in(name):
+        url = visitor.get(f"login?domain={OTHER_DOMAIN}").headers["Location"]
+        return visitor.get(visitor.authorize(user(name, sub="juliet"), url)).status
+
+    provider = Provider(tmp_path / "provider")
+    server = start_server({"auth": provider.settings()})
+    with provider.serving(server):
+        visitor, (_, at_home) = Visitor(server), signed_in(server, "juliet").create_password()
+        assert sign_in("juliet") == SIGNED_IN
+        _, abroad = visitor.create_password()
+        server.configure({"auth": provider.settings(), "modules": {"reach": {"level": "domain"}}})
+        server.ctl("server", "reload")
+        with logged(server, "domain setHome"):
+            assert sign_in("juliet") == 403
+        assert logs_in(at_home) and not logs_in(abroad) and visitor.get("details").status == 401
+        for name, result in (("juliet", "not-authorized"), (abroad.jid, "success")):
+            assert condition(Account(server, abroad.jid, provider.access_token(name, sub="juliet")), "OAUTHBEARER") == result
+        expired = Account(server, at_home.jid, provider.access_token("juliet", exp=1))
+        assert condition(expired, "OAUTHBEARER") == "credentials-expired"
+        assert sign_in(abroad.jid) == SIGNED_IN and logs_in(abroad)
 
 
 def test_client_id_as_the_audience_admits_no_other_client(tmp_path, start_server):

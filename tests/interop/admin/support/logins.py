@@ -53,7 +53,7 @@ def authenticate(account, mechanism, response, request):
         f"<authenticate xmlns='urn:xmpp:sasl:2' mechanism='{mechanism}'><initial-response>{encoded}</initial-response>"
         f"<user-agent id='phone'/>{request}</authenticate>"
     )
-    return on_stream(account.server, lambda stream: stream.exchange(xml))
+    return on_stream(account.server, lambda stream: stream.exchange(xml), account.domain)
 
 
 def device_token(account):

@@ -43,6 +43,9 @@ pub enum DomainCommand {
     Details(DomainArg),
     /// List the domains, starting with those in the configuration
     List {},
+    /// Let names without a domain log in to this one, instead of another with the same JWT key,
+    /// directory, provider or CAs
+    SetHome(DomainArg),
     /// Add a domain with a label, which MongooseIM calls its host type
     AddDomain(DomainAndHostType),
     /// Delete a domain with all its accounts, and wait until that is complete
@@ -72,6 +75,8 @@ pub(super) const RULES: &[Rule] = &[
     Rule::admin("domain/disable", Change, &[Scope("domain")]).ad_hoc(true),
     Rule::monitor("domain/details", &[Scope("domain")]).on_site(),
     Rule::monitor("domain/list", &[]).on_site(),
+    // It takes the names from another domain, so a tenant's token must not run it.
+    Rule::admin("domain/setHome", Change, &[Recorded("domain")]),
     Rule::admin("domain/addDomain", Change, &[Recorded("domain")]),
     Rule::admin("domain/removeDomain", Change, &[Scope("domain")]),
     Rule::admin("domain/requestRemoveDomain", Change, &[Scope("domain")]),
@@ -85,7 +90,7 @@ pub(super) const RULES: &[Rule] = &[
     Rule::admin("domain/deleteDomainPassword", Change, &[Scope("domain")]),
 ];
 
-/// Arguments of `remove`, `enable`, `disable` and `details`.
+/// Arguments of `remove`, `enable`, `disable`, `details` and `setHome`.
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct DomainArg {
@@ -218,6 +223,7 @@ impl DomainCommand {
             Self::Disable(named) => to.single(|admin| change(admin, named, DomainState::Disabled)),
             Self::Details(named) => to.single(|admin| details(admin, named)),
             Self::List {} => to.list(list),
+            Self::SetHome(named) => to.single(|admin| set_home(admin, named)),
             Self::AddDomain(arguments) => to.single(|admin| labeled::add(admin, arguments)),
             Self::RemoveDomain(arguments) => to.single(|admin| labeled::remove(admin, arguments)),
             Self::RequestRemoveDomain(arguments) => {
@@ -265,6 +271,12 @@ async fn details(admin: &Admin, named: DomainArg) -> Result<DomainReport, Refusa
         None if !node.configured().general.hosts.contains(&name) => Err(missing(&name)),
         domain => report(node, &name, domain).await,
     }
+}
+
+async fn set_home(admin: &Admin, named: DomainArg) -> Result<String, Refusal> {
+    let domain = super::shared::args::served_domain(admin, &named.domain)?;
+    admin.node.directory.set_home_domain(&domain).await?;
+    Ok(format!("Names without a domain now log in to {domain}"))
 }
 
 async fn change(
@@ -398,6 +410,8 @@ async fn store(
     let mut message = format!("The domain {name} {outcome}");
     tracing::info!("{message}");
     let late = node.announce_domains().await;
+    // After a failure, the next login repeats this.
+    let _ = node.directory.choose_home_domains().await;
     if !late.is_empty() {
         message += &format!(
             "; {} will apply the change within a minute",

@@ -59,8 +59,6 @@ pub enum Rejection {
     Audience,
     #[error("the claim named by auth.jwt.claim is missing or not a valid JID or localpart")]
     NoAccount,
-    #[error("the token names no domain, which auth.jwt.require_domain requires")]
-    NoDomain,
     #[error("the token is for an account of another domain")]
     OtherDomain,
     #[error("the token is for another user")]
@@ -169,7 +167,6 @@ impl Claims {
             Some((local, domain)) => {
                 BareJid::parse(&format!("{}@{domain}", escape_localpart(local)))
             }
-            None if settings.require_domain => return Err(Rejection::NoDomain),
             None => BareJid::new(Some(&escape_localpart(&name)), domain),
         };
         let account = account
@@ -187,7 +184,10 @@ impl Claims {
         Ok(VerifiedIdentity {
             account,
             subject: None,
-            login: BackendLogin::default(),
+            login: BackendLogin {
+                has_domain: name.contains('@'),
+                password_stamp: None,
+            },
             expires: Some((expires * 1000.0) as u64),
             issued: issued.map(|time| (time * 1000.0) as u64),
         })

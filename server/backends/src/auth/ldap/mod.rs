@@ -268,7 +268,10 @@ impl Authenticator for Ldap {
                 Outcome::Unknown | Outcome::Disabled(_) => return Ok(Err(BadSecret::Wrong)),
             };
             let identity = VerifiedIdentity::by_password(user, domain).ok_or(BadSecret::Wrong);
-            let login = BackendLogin { password_stamp };
+            let login = BackendLogin {
+                password_stamp,
+                has_domain: false,
+            };
             Ok(identity.map(|it| VerifiedIdentity {
                 subject,
                 login,

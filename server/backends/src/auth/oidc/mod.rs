@@ -167,6 +167,7 @@ impl Oidc {
             identity.map_err(|reason| Refusal::User(subject.sub.clone(), Box::new(reason)))?;
         Ok(ProviderUser {
             account: identity.account,
+            has_domain: identity.login.has_domain && self.settings.claim_domain.is_none(),
             subject,
             other_subject: None,
             issued: claims.0["iat"].as_f64().map(|time| (time * 1000.0) as u64),

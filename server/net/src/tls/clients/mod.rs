@@ -12,7 +12,7 @@ use std::sync::Arc;
 
 use arc_swap::ArcSwapOption;
 use meerkat_base::expiry::Expiry;
-use meerkat_config::ClientCertificateSettings;
+use meerkat_config::{CertificateField, ClientCertificateSettings};
 use parking_lot::Mutex;
 use rustls::pki_types::UnixTime;
 use xmpp_core::BareJid;
@@ -113,6 +113,25 @@ impl ClientTrust {
         account: &BareJid,
     ) -> Result<(), ClientRejection> {
         self.with_chain(certificate, |chain, _| Ok(chain.check_account(account)?))
+    }
+
+    /// Returns whether the certificate's common name also fits one of these domains other than
+    /// the account's, and its CAs may certify that.
+    pub fn fits_other_domain<'a>(
+        &self,
+        certificate: &ClientCertificate,
+        account: &BareJid,
+        domains: impl Iterator<Item = &'a str>,
+    ) -> bool {
+        let others = domains.filter(|domain| *domain != account.domain());
+        let mut others =
+            others.flat_map(|domain| certificate.accounts(CertificateField::CommonName, domain));
+        let mut is_shared = true;
+        let _ = self.with_chain(certificate, |chain, _| {
+            is_shared = others.any(|other| chain.check_account(&other).is_ok());
+            Ok(())
+        });
+        is_shared
     }
 
     /// Returns whether a session must end. An expired or missing list ends none.

@@ -31,6 +31,8 @@ pub struct AppPasswords {
     pub ids: Vec<String>,
     /// The reason why even a correct one is refused.
     pub refusal: Option<AuthError>,
+    /// Whether the user's last sign-in has named the account's domain.
+    pub has_domain: bool,
 }
 
 impl AppPasswords {
@@ -52,6 +54,7 @@ impl Access {
     ) -> Fut<'a, Result<AppPasswords, StoreError>> {
         Box::pin(async move {
             let router = self.router()?;
+            let needs_domain = self.directory.is_other_domain(jid.domain(), false).await?;
             let Some(item) = router.store().login_item(jid, COLLECTION, KEY).await? else {
                 return Ok(AppPasswords::default());
             };
@@ -60,6 +63,9 @@ impl Access {
                 |it: &&StoredPassword| all.is_active(&it.id, jid, &config, router.now());
             let mut passwords = Vec::from_iter(all.passwords.iter().filter(is_active));
             let mut refusal = item.banned.then_some(AuthError::AccountDisabled);
+            if needs_domain && !all.has_domain {
+                passwords.clear();
+            }
             if passwords.is_empty() {
                 passwords.extend(all.passwords.iter().chain(&all.expired));
                 refusal = Some(AuthError::CredentialsExpired);
@@ -71,6 +77,7 @@ impl Access {
                 secrets,
                 ids,
                 refusal,
+                has_domain: all.has_domain,
             })
         })
     }

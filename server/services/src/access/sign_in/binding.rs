@@ -78,6 +78,9 @@ impl Access {
     pub(super) async fn admit(&self, user: &ProviderUser) -> Result<Account, SignInError> {
         let (router, jid) = (self.router()?, &user.account);
         self.check_bindable(jid).await?;
+        self.directory
+            .check_domain(jid.domain(), user.has_domain)
+            .await?;
         let is_new = self.directory.find(jid).await?.is_none();
         if is_new {
             match self.directory.register_external(jid).await {

@@ -78,7 +78,8 @@ impl Access {
         // An expired password must not become valid again.
         self.end_if_expired(&account.jid, account.number, now)
             .await?;
-        let (session, cookie) = self.new_browser(&account.jid, browser, now);
+        let (mut session, cookie) = self.new_browser(&account.jid, browser, now);
+        session.login.has_domain = user.has_domain;
         let config = self.config.load_full();
         let iterations = config.auth.scram_iterations;
         let recheck = self.recheck_with(&account.jid, user.offline_token.as_deref(), now);
@@ -96,6 +97,7 @@ impl Access {
                 (all.salt, all.iterations) = (random_id(), iterations);
             }
             all.extend(recheck.clone(), &config, now);
+            all.has_domain = user.has_domain;
             all.browsers.push(session.clone());
             all.trim_browsers(MAX_BROWSERS, now);
             Ok(())
@@ -127,6 +129,7 @@ impl Access {
                     .verify(jid.local(), jid.domain(), password)
                     .await
                 {
+                    Err(AccountError::BareName(_)) => return Err(SignInError::Wrong),
                     Err(AccountError::Banned(_)) => return Err(SignInError::Banned),
                     Err(AccountError::OtherPerson(_)) => return Err(SignInError::OtherSubject),
                     verified => verified?.ok_or(SignInError::Wrong)?,

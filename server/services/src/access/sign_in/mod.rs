@@ -141,7 +141,13 @@ impl Access {
     ) -> Result<bool, StoreError> {
         let router = self.router()?;
         let all = read(&router, owner).await?;
-        Ok(all.is_active(id, jid, &self.config.load(), router.now()))
+        let config = self.config.load_full();
+        let is_foreign = config.uses_single_sign_on(jid)
+            && self
+                .directory
+                .is_other_domain(jid.domain(), all.has_domain)
+                .await?;
+        Ok(!is_foreign && all.is_active(id, jid, &config, router.now()))
     }
 
     /// Revokes an app password or a browser session, with its tokens, push registrations and
@@ -152,7 +158,7 @@ impl Access {
         owner: AccountNumber,
         id: &str,
     ) -> Result<bool, StoreError> {
-        if !self.is_issued(jid, owner, id).await? {
+        if self.issued(jid, owner).await?.iter().all(|it| it.id != id) {
             return Ok(false);
         }
         let (router, is_revoked) = (self.router()?, |known: &str| known == id);

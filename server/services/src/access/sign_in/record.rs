@@ -25,6 +25,9 @@ pub struct SignIns {
     pub signed_in: Option<Millis>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub recheck: Option<Recheck>,
+    /// Whether the last sign-in has named the account's domain.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub has_domain: bool,
     /// Whether the user has been notified that the app passwords are about to expire.
     pub warned: bool,
     /// The last recovery. The provider's tokens, JWTs and certificates from before it are refused.

@@ -115,6 +115,7 @@ impl Negotiator {
                 AuthError::CredentialsExpired,
                 "is dated before the account's recovery or its name's deletion; issue one with a later notBefore",
             ),
+            AccountError::BareName(_) => reject(AuthError::UnknownAccount, &error.to_string()),
             AccountError::Banned(_) => AuthError::AccountDisabled,
             _ => AuthError::Unavailable,
         })?;

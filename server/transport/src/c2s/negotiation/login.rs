@@ -93,6 +93,7 @@ impl Negotiator {
                 AccountError::Banned(_) | AccountError::OtherPerson(_) => {
                     AuthError::AccountDisabled
                 }
+                AccountError::BareName(_) => AuthError::WrongPassword,
                 AccountError::Expired => AuthError::CredentialsExpired,
                 _ => AuthError::Unavailable,
             })?

@@ -4,6 +4,7 @@ use meerkat_base::random::random_bytes;
 use meerkat_services::access::sign_in::SignInError;
 use meerkat_services::accounts::AccountError;
 use meerkat_services::devices::{Grant, Proof};
+use meerkat_storage::authenticator::BackendLogin;
 use xmpp_core::BareJid;
 use xmpp_core::sasl::{AuthError, Mechanism, Password, ScramHash};
 use xmpp_core::stream::{Lookup, Verdict};
@@ -54,6 +55,10 @@ impl Negotiator {
         if let Some(all) = self.login.app_passwords.take() {
             self.login.proof = Some(Proof::Secret(Grant {
                 issued: Some(all.ids.get(position).cloned().unwrap_or_default()),
+                login: BackendLogin {
+                    has_domain: all.has_domain,
+                    password_stamp: None,
+                },
                 ..Grant::default()
             }));
         }
@@ -73,11 +78,16 @@ impl Negotiator {
             SignInError::Recovered | SignInError::Account(AccountError::Expired) => {
                 AuthError::CredentialsExpired
             }
+            SignInError::Account(AccountError::BareName(_)) => AuthError::WrongPassword,
             SignInError::Upgrading | SignInError::Account(_) => AuthError::Unavailable,
             _ => AuthError::WrongPassword,
         })?;
         self.login.proof = Some(Proof::Secret(Grant {
             until: user.expires,
+            login: BackendLogin {
+                has_domain: user.has_domain,
+                password_stamp: None,
+            },
             ..Grant::default()
         }));
         Ok(user.account)

@@ -73,7 +73,7 @@ impl PageError {
             | SignIn(
                 SignInError::Wrong
                 | SignInError::Recovered
-                | SignInError::Account(AccountError::Expired)
+                | SignInError::Account(AccountError::Expired | AccountError::BareName(_))
                 | SignInError::OtherBackend
                 | SignInError::NoBindings,
             ) => (StatusCode::FORBIDDEN, "signInRefused"),
