@@ -7,7 +7,7 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD as BASE64;
 use meerkat_tests::client::BlockingClient;
 use meerkat_tests::ports::free_port;
-use meerkat_tests::process::server::{ProcessServer, tool};
+use meerkat_tests::process::server::{ProcessServer, binaries, run, tool};
 use meerkat_tests::released;
 use meerkat_tests::services::postgres::PostgresServer;
 use sasl::client::Mechanism;
@@ -35,6 +35,28 @@ fn sqlite_snapshots_between_releases_open_with_all_data() {
 fn opens_on_sqlite(is_wanted: fn(&Path) -> bool) {
     for version in versions().iter().filter(|version| is_wanted(version)) {
         finds_everything(version, "sqlite", &[]);
+    }
+}
+
+#[test]
+fn old_backup_is_restored_with_all_data() {
+    let recorded = versions().into_iter();
+    let recorded = Vec::from_iter(recorded.filter(|it| it.join("backup.tar.gz").is_file()));
+    assert!(!recorded.is_empty());
+    for version in recorded {
+        let (mut server, config) = (ProcessServer::absent(), version.join("sqlite.toml"));
+        let mut restore = Command::new("sh");
+        restore
+            .args([
+                "-c",
+                r#"gunzip <"$1" | "$0" db restore - --config "$2" --data "$3""#,
+            ])
+            .arg(&binaries().tool)
+            .args([&version.join("backup.tar.gz"), &config, &server.data()]);
+        run(restore, "").done();
+        server.run(&[("MEERKAT_CONFIG", config.to_str().expect("UTF-8"))]);
+        server.started();
+        has_everything(&server, &version, "sqlite");
     }
 }
 
@@ -133,6 +155,13 @@ fn accept(url: &str) {
 
 /// Starts the current server on a copy of the version's data directory.
 pub fn open(version: &Path, store: &str, variables: &[(&str, &str)]) -> ProcessServer {
+    let server = launch(version, store, variables);
+    server.started();
+    server
+}
+
+/// Like [`open`], but does not wait until the server is ready.
+pub fn launch(version: &Path, store: &str, variables: &[(&str, &str)]) -> ProcessServer {
     let mut server = ProcessServer::absent();
     let mut tar = Command::new("tar");
     tar.arg("-xzf")
@@ -148,7 +177,6 @@ pub fn open(version: &Path, store: &str, variables: &[(&str, &str)]) -> ProcessS
         ]
         .concat(),
     );
-    server.started();
     server
 }
 
