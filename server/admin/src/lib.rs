@@ -94,6 +94,8 @@ pub struct Admin {
     listening: Arc<Listening>,
     /// The value of `--config`. The file is located again at each reload.
     config_option: Option<Arc<Path>>,
+    /// The file with which the server has started.
+    first_config_file: Option<Arc<Path>>,
     /// The value of `--data`, which overrides the configuration file.
     data_option: Option<Arc<Path>>,
 }
@@ -112,7 +114,10 @@ impl Admin {
         Task::job("audit log").spawn(writer);
         let token_uses = Arc::new(TokenUses::default());
         token_uses.spawn_job(&node.router);
+        let (config, data) = (config_option.as_deref(), data_option.as_deref());
+        let file = meerkat_config::config_file(config, data, &meerkat_config::environment());
         let admin = Arc::new(Admin {
+            first_config_file: file.map(Arc::from),
             node,
             audit,
             token_uses,
@@ -143,6 +148,14 @@ impl Admin {
         let exporter = Box::new(own_export::OwnExport(Arc::downgrade(&admin)));
         let _ = admin.node.c2s.self_service.exporter.set(exporter);
         admin
+    }
+
+    /// Returns the file for a reload or a restart. One that has disappeared is still returned, so
+    /// that the defaults do not replace it.
+    fn config_file(&self) -> Option<PathBuf> {
+        let (config, data) = (self.config_option.as_deref(), self.data_option.as_deref());
+        meerkat_config::config_file(config, data, &meerkat_config::environment())
+            .or_else(|| self.first_config_file.as_deref().map(Path::to_owned))
     }
 
     /// Stores the queued audit records and token uses. Call it before the node closes its store.

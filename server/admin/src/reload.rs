@@ -23,11 +23,7 @@ impl Admin {
 
     fn reload_now(&self) -> Result<ReloadResult, ConfigErrors> {
         let environment = meerkat_config::environment();
-        let file = meerkat_config::config_file(
-            self.config_option.as_deref(),
-            self.data_option.as_deref(),
-            &environment,
-        );
+        let file = self.config_file();
         let (mut new, notes) = config_file::load_with_notes(file.as_deref(), &environment)
             .inspect_err(|problems| {
                 for problem in &problems.0 {

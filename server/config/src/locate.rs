@@ -29,7 +29,7 @@ pub fn config_file(
         // A closed working directory, as after `sudo -u`, is not an installation.
         let is_unreachable =
             file.starts_with(FALLBACK_DATA_DIR) && !Path::new(FALLBACK_DATA_DIR).exists();
-        (may_exist(&file) && !is_unreachable).then_some(file)
+        (is_present(&file) && !is_unreachable).then_some(file)
     };
     option
         .map(Path::to_owned)
@@ -38,10 +38,15 @@ pub fn config_file(
             CONFIG_FILES
                 .iter()
                 .map(PathBuf::from)
-                .find(|file| may_exist(file))
+                .find(|file| is_present(file))
         })
         .or_else(generated)
-        .or_else(|| Some(PathBuf::from(MONGOOSEIM_FILE)).filter(|file| may_exist(file)))
+        .or_else(|| Some(PathBuf::from(MONGOOSEIM_FILE)).filter(|file| is_present(file)))
+}
+
+/// A dangling link counts, so that it is reported instead of being replaced by the defaults.
+fn is_present(file: &Path) -> bool {
+    may_exist(file) || file.is_symlink()
 }
 
 /// Returns the path that `meerkatctl setup` writes if no other file exists. It is in the data

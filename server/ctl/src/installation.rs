@@ -4,11 +4,14 @@
 //! variables. Two names of equal rank that disagree are an error. A running server reports its
 //! configuration file and its database.
 
+use std::io::ErrorKind::PermissionDenied;
 use std::os::unix::fs::MetadataExt;
+use std::os::unix::net::UnixStream;
 use std::path::{Path, PathBuf, absolute};
 
 use meerkat_admin::commands::server::Status;
 use meerkat_base::path_status::may_exist;
+use meerkat_config::{ConfigErrors, Origin};
 use meerkat_installation::paths::{ConfigArgs, SOCKET_NAME};
 
 use crate::connection::Connection;
@@ -50,6 +53,10 @@ pub enum NamingError {
         directory: PathBuf,
         source_name: &'static str,
     },
+    #[error(
+        "{0}\nfailed to locate the server from its configuration: correct that, or specify the server with --socket"
+    )]
+    Configuration(ConfigErrors),
     #[error("{0} is not the {SOCKET_NAME} of a data directory: specify that directory with --data")]
     NoDataDirectory(PathBuf),
     #[error(
@@ -113,6 +120,44 @@ impl Installation {
             found.complete(place, uses)?;
         }
         Ok(found)
+    }
+
+    /// Fails if the socket is only a guess, because the configuration that may name the data
+    /// directory has errors. `place` has the options as the operator gave them.
+    pub fn require_certain(
+        &self,
+        place: &ConfigArgs,
+        has_socket_option: bool,
+    ) -> Result<(), NamingError> {
+        let has_option = has_socket_option || place.data_option().is_some();
+        let has_variable = self.is_socket_named || is_set("MEERKAT_DATA");
+        let exists = || place.config_file().is_none_or(|file| may_exist(&file));
+        // Naming the server leads past a file that is invalid, but not past one that is misspelled.
+        let is_named = match place.config_option() {
+            Some(_) => has_option && exists(),
+            None => has_option || (has_variable && exists()),
+        };
+        if is_named {
+            return Ok(());
+        }
+        let Err(errors) = place.load() else {
+            return Ok(());
+        };
+        // The command fails on this socket, and advises `sudo`.
+        if UnixStream::connect(&self.socket).is_err_and(|error| error.kind() == PermissionDenied)
+            && exists()
+        {
+            return Ok(());
+        }
+        // A server stays reachable while its own file is being edited, unless a variable may have
+        // been meant to name another.
+        let is_file_alone = !is_set("MEERKAT__GENERAL__DATA_DIR")
+            && !(errors.0.iter()).any(|error| matches!(error.origin, Origin::Variable(_)));
+        let is_own = |server: Status| has_config_of(&server, &self.socket, place);
+        if is_file_alone && status(&self.socket).is_some_and(is_own) {
+            return Ok(());
+        }
+        Err(NamingError::Configuration(errors))
     }
 
     /// Fails if the running server has another configuration file than `--config`, because it would

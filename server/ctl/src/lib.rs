@@ -283,11 +283,15 @@ fn perform(
     ) {
         task = Task::Doctor(ConfigArgs::default());
     }
-    let installation = match task.place() {
-        Some((place, uses)) => Installation::resolve(socket, place, uses)?,
-        None => Installation::of_socket(socket),
+    let has_socket_option = socket.as_ref().is_some_and(|named| named.is_option);
+    let (given, installation) = match task.place() {
+        Some((place, uses)) => (place.clone(), Installation::resolve(socket, place, uses)?),
+        None => (ConfigArgs::default(), Installation::of_socket(socket)),
     };
     let socket = installation.socket.as_path();
+    if task.uses_guessed_server(socket) {
+        installation.require_certain(&given, has_socket_option)?;
+    }
     match task {
         Task::Start(start) => launch::print(launch::start(&start, socket)?, json, &path, out),
         Task::Live(place) => launch::live(&place, socket),
@@ -493,6 +497,23 @@ impl Task {
                 AccountCommand::CheckUser { .. } | AccountCommand::CheckPassword { .. }
             ))
         )
+    }
+
+    /// Returns whether an error in the configuration could lead the command to another server.
+    fn uses_guessed_server(&self, socket: &Path) -> bool {
+        match self {
+            Task::Completions { .. }
+            | Task::Manual { .. }
+            | Task::Config(_)
+            | Task::Admin(AdminCommand::Cluster(ClusterCommand::Certificate(_))) => false,
+            // It creates the file, and refuses an invalid one.
+            Task::Setup(_) => false,
+            // Without a server, these read the configuration themselves, and report its errors.
+            Task::Db(_) | Task::Import(_) | Task::Doctor(_) | Task::Start(_) | Task::Live(_) => {
+                Connection::open(socket).is_ok()
+            }
+            _ => true,
+        }
     }
 
     /// Returns the command's `--config` and `--data`, if it has them.

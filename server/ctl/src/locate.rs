@@ -11,8 +11,7 @@ use meerkat_installation::paths::SOCKET_NAME;
 pub fn socket() -> PathBuf {
     let environment = meerkat_config::environment();
     let file = meerkat_config::config_file(None, None, &environment);
-    // Use the defaults if the configuration is invalid or unreadable for this user. The server may
-    // still be running.
+    // After an error the result is a guess, which `Installation::require_certain` checks.
     let config = meerkat_installation::config_file::load(file.as_deref(), &environment);
     let has_config = config.is_ok();
     let config = config.unwrap_or_else(|_| Config::default());

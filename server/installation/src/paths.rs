@@ -61,7 +61,7 @@ impl ConfigArgs {
     }
 
     /// Returns the control socket of a server started with these options, or `None` if neither
-    /// option is given.
+    /// option is given. It is only a guess if the configuration has errors.
     pub fn socket(&self) -> Option<PathBuf> {
         let named = self.config.is_some() || self.data.is_some();
         named.then(|| {

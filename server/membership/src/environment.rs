@@ -22,11 +22,11 @@ pub fn read_plan(config: &meerkat_config::Cluster, data_dir: &Path) -> Result<Pl
 fn read_environment(
     environment: &[(OsString, OsString)],
     data_dir: &Path,
-) -> Result<HostEnvironment, CookieFileError> {
-    read_environment_with(
-        environment,
-        ClusterDirectory::of(data_dir).join_target().ok().flatten(),
-    )
+) -> Result<HostEnvironment, OpenError> {
+    let directory = ClusterDirectory::of(data_dir);
+    let with = directory.join_target();
+    let with = with.map_err(|error| OpenError::directory(&directory, error))?;
+    Ok(read_environment_with(environment, with)?)
 }
 
 /// Like `read_environment`, with the node that an operator has chosen, or is about to choose, with
@@ -40,9 +40,9 @@ pub(super) fn read_environment_with(
             .iter()
             .find(|(variable, _)| variable.to_str() == Some(name));
         found
-            .and_then(|(_, value)| value.to_str())
+            // A value that is not Unicode must not count as absent, which selects the default.
+            .map(|(_, value)| value.to_string_lossy().into_owned())
             .filter(|value| !value.is_empty())
-            .map(str::to_owned)
     };
     let mut variables: Vec<(String, String)> = VARIABLES
         .iter()

@@ -35,8 +35,9 @@ impl ProxySettings {
     pub fn from_environment() -> ProxySettings {
         let variable = |name: &str| {
             let spellings = [name.to_lowercase(), name.to_owned()];
-            let mut values = spellings.iter().filter_map(|name| std::env::var(name).ok());
+            let values = spellings.iter().filter_map(std::env::var_os);
             values
+                .map(|value| value.to_string_lossy().into_owned())
                 .find(|value| !value.trim().is_empty())
                 .unwrap_or_default()
         };

@@ -6,6 +6,7 @@ import subprocess
 import time
 
 import pytest
+from meerkat_tests.daemon import spawn
 from meerkat_tests.programs import MEERKATCTL
 from meerkat_tests.server import Server
 from meerkat_tests.waiting import TIMEOUT
@@ -176,3 +177,48 @@ def test_doctor_follows_a_responding_socket_and_status_waits_once(shell, name_se
         finally:
             server.process.send_signal(signal.SIGCONT)
     assert "MEERKAT_DATA" in shell.refusal("doctor", MEERKAT_CTL=server.data / "ctl.sock")
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="needs a mount namespace")
+def test_an_error_in_the_configuration_never_selects_the_default_server(tmp_path):
+    shell, system = Shell(tmp_path), tmp_path / "lib"
+    system.mkdir()
+    shell.prefix = ["unshare", "--mount", "sh", "-ec", f'mount --bind {system} /var/lib; exec "$@"', "sh"]
+    missing, invalid = tmp_path / "misspelled.toml", tmp_path / "invalid.toml"
+    invalid.write_text('general.data_dri = "/srv/other"')
+    with Server(tmp_path / "default") as server:
+        (system / "meerkat").symlink_to(server.data)
+        for file in (missing, invalid):
+            for command in (["stop"], ["restart"], ["stopped"], ["doctor"], ["db", "status"], ["cluster", "bootstrap", "--force"]):
+                assert file.name in shell.refusal(*command, "--config", file, MEERKAT_DATA="")
+            assert file.name in shell.refusal("stop", "--config", file, MEERKAT_DATA=server.data)
+            assert file.name in shell.refusal("server", "stop", MEERKAT_CONFIG=file, MEERKAT_DATA="")
+        assert missing.name in shell.refusal("stop", "--config", missing, "--data", server.data)
+        own = {"MEERKAT_CONFIG": server.config, "MEERKAT_DATA": ""}
+        assert "DATA_DRI" in shell.refusal("stop", MEERKAT__GENERAL__DATA_DRI="/srv/other", **own)
+        assert shell.run("completions", "bash", MEERKAT_CONFIG=missing).returncode == 0
+
+        # The server stays reachable while its own file is invalid.
+        server.config.write_text("typo = 1\n" + server.config.read_text())
+        assert shell.result("status", **own)["pid"] == server.process.pid
+        assert shell.result("status", "--config", invalid, "--data", server.data)["pid"] == server.process.pid
+
+
+def test_defaults_never_replace_a_file_that_has_disappeared(tmp_path):
+    class WithoutOption(Server):
+        def launch(self):
+            return spawn([self.program, "--data", self.data], self.log)
+
+    server = WithoutOption(tmp_path)
+    server.data.mkdir()
+    file = server.data / "meerkat.toml"
+    file.symlink_to(server.config)
+    with server:
+        for remove in (server.config.unlink, file.unlink):
+            remove()
+            for command in ("reload", "restart"):
+                refused = server.run_ctl("server", command)
+                assert refused.returncode == 1 and str(file) in refused.stderr
+    file.symlink_to(server.config)
+    checked = subprocess.run([server.program, "--check", "--data", server.data], capture_output=True, text=True, timeout=TIMEOUT)
+    assert checked.returncode == 1 and str(file) in checked.stderr

@@ -2,16 +2,14 @@
 
 use std::path::PathBuf;
 
-use meerkat_base::path_status::may_exist;
 use meerkat_config::Config;
 use meerkat_node::preflight;
 
 use crate::{Admin, Code, Refusal};
 
 pub(super) async fn restart(admin: &Admin) -> Result<String, Refusal> {
-    let file = config_file(admin);
     let loaded = meerkat_installation::config_file::load(
-        Some(file.as_path()).filter(|file| may_exist(file)),
+        admin.config_file().as_deref(),
         &meerkat_config::environment(),
     );
     let config =
@@ -56,7 +54,7 @@ pub(super) async fn stop() -> Result<String, Refusal> {
 pub(super) fn config_file(admin: &Admin) -> PathBuf {
     let data = admin.data_option.as_deref();
     let environment = meerkat_config::environment();
-    let file = meerkat_config::config_file(admin.config_option.as_deref(), data, &environment);
+    let file = admin.config_file();
     let file = file.unwrap_or_else(|| meerkat_config::generated_config_file(data, &environment));
     std::path::absolute(&file).unwrap_or(file)
 }
