@@ -11,6 +11,9 @@ use futures_util::StreamExt;
 use serde_json::Value;
 
 const MAX_BYTES: usize = 1 << 20;
+/// The maximum number of objects and arrays in a JSON text. Each takes up to a hundred times its
+/// size in memory.
+const MAX_CONTAINERS: usize = 30_000;
 const TIMEOUT: Duration = Duration::from_secs(30);
 /// The byte order mark with which some editors start a file.
 const BOM: &[u8] = b"\xef\xbb\xbf";
@@ -21,6 +24,9 @@ pub enum BodyError {
     /// It exceeds the size limit.
     #[error("the request body must be at most {MAX_BYTES} bytes")]
     TooLarge,
+    /// Its JSON would take too much memory.
+    #[error("the request must have at most {MAX_CONTAINERS} JSON objects and arrays")]
+    TooComplex,
     /// It did not arrive in time.
     #[error("the request body did not arrive within {} seconds", TIMEOUT.as_secs())]
     Timeout,
@@ -36,7 +42,7 @@ impl BodyError {
     /// Returns the HTTP status for this error.
     pub fn status(&self) -> StatusCode {
         match self {
-            BodyError::TooLarge => StatusCode::PAYLOAD_TOO_LARGE,
+            BodyError::TooLarge | BodyError::TooComplex => StatusCode::PAYLOAD_TOO_LARGE,
             BodyError::Timeout => StatusCode::REQUEST_TIMEOUT,
             BodyError::Incomplete | BodyError::NotJson(_) => StatusCode::BAD_REQUEST,
         }
@@ -70,8 +76,28 @@ pub async fn read_json(body: Body) -> Result<Value, BodyError> {
     let bytes = read(body).await?;
     match bytes.strip_prefix(BOM).unwrap_or(&bytes) {
         text if text.trim_ascii().is_empty() => Ok(Value::Null),
-        text => serde_json::from_slice(text).map_err(BodyError::NotJson),
+        text => parse_json(text),
     }
+}
+
+/// Parses JSON from a caller.
+pub fn parse_json(text: &[u8]) -> Result<Value, BodyError> {
+    let (mut bytes, mut is_in_string, mut containers) = (text.iter(), false, 0);
+    while text.len() > MAX_CONTAINERS
+        && let Some(byte) = bytes.next()
+    {
+        match byte {
+            b'"' => is_in_string = !is_in_string,
+            b'\\' => _ = bytes.next(),
+            // Text that ends no container is left to the parser, which limits the depth.
+            b'}' | b']' if !is_in_string => containers += 1,
+            _ => {}
+        }
+    }
+    if containers > MAX_CONTAINERS {
+        return Err(BodyError::TooComplex);
+    }
+    serde_json::from_slice(text).map_err(BodyError::NotJson)
 }
 
 /// Returns a response with a JSON body.

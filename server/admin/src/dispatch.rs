@@ -205,7 +205,7 @@ impl Admin {
         command.dispatch(Runner)(self, output)
     }
 
-    /// Applies a user's limits, and checks the caller's rights.
+    /// Applies the limits on users and texts, and checks the caller's rights.
     async fn admit(
         &self,
         caller: &Caller,
@@ -214,8 +214,16 @@ impl Admin {
         let limits = &self.user_limits;
         let count = |user| limits.admit(user, call.len_bytes(), &self.node.config());
         let permit = caller.account.as_ref().map(count).transpose()?;
+        self.check_texts(call)?;
         self.authorize(caller, call).await?;
         Ok(permit)
+    }
+
+    /// Counts a response that a front end holds in memory against the rate limit of its user.
+    pub fn count_response(&self, caller: &Caller, bytes: usize) {
+        if let Some(user) = &caller.account {
+            self.user_limits.count_response(user, bytes);
+        }
     }
 
     /// Fails, with an audit record, if `call` would fail with `Code::Forbidden`. This lets a front

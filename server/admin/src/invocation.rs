@@ -2,7 +2,7 @@
 //! values of the rule's targets.
 
 use serde_json::{Value, json};
-use xmpp_core::{Kind, Stanza, Type};
+use xmpp_core::{Element, Jid, Kind, Limits, Stanza, Type};
 
 use super::commands::stanza;
 use super::rule::{KeyUse, Rule, Target};
@@ -77,7 +77,8 @@ impl Invocation {
             }
             Target::StanzaSender(path) => self
                 .texts(path)
-                .filter_map(|xml| stanza::parse(xml.trim().as_bytes()).ok()?.from)
+                .filter_map(|xml| Element::parse_start_tag(xml.trim().as_bytes()).ok())
+                .filter_map(|stanza| Jid::parse(stanza.attribute("from")?).ok())
                 .map(|from| from.to_string())
                 .collect(),
         }
@@ -85,7 +86,7 @@ impl Invocation {
 
     /// Returns the stanza of `sendStanza` if it reads or changes data: an IQ request, or presence
     /// that changes a subscription.
-    pub fn request(&self) -> Option<Stanza> {
+    pub fn request(&self, limits: Limits) -> Option<Stanza> {
         let mut targets = self.rule?.targets.iter();
         let xml = targets.find_map(|target| match target {
             Target::StanzaSender(path) => self.texts(path).next(),
@@ -95,7 +96,7 @@ impl Invocation {
         let xml = xml
             .map(str::trim)
             .filter(|xml| !xml.starts_with("<message "))?;
-        let stanza = stanza::parse(xml.as_bytes()).ok()?;
+        let stanza = stanza::parse(xml.as_bytes(), limits).ok()?;
         let is_subscription = matches!(
             stanza.type_,
             Type::Subscribe | Type::Subscribed | Type::Unsubscribe | Type::Unsubscribed

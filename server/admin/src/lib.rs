@@ -28,6 +28,7 @@ pub mod rule;
 mod secret;
 mod shorthand;
 pub mod socket;
+mod text_limits;
 mod token_uses;
 mod upgrade;
 mod user_limits;

@@ -18,6 +18,7 @@ use super::{Code, Refusal};
 const MAX_RUNNING: usize = 32;
 /// The allowance for the markup of the stanza that a command stands for.
 const COMMAND_OVERHEAD_BYTES: usize = 200;
+const FREE_RESPONSE_BYTES: usize = 1 << 20;
 /// The number of users at which those that are neither running a command nor paused are forgotten.
 const MAX_IDLE_USERS: usize = 10_000;
 
@@ -65,6 +66,15 @@ impl UserLimits {
             let why = format!("an account may run at most {MAX_RUNNING} operations at a time");
             Refusal::new(Code::Busy, why)
         })
+    }
+
+    /// Counts the part of a response that exceeds what a session's mailbox holds by default.
+    pub fn count_response(&self, user: &BareJid, bytes: usize) {
+        if bytes > FREE_RESPONSE_BYTES
+            && let Some(usage) = self.0.lock().get_mut(user)
+        {
+            usage.paused_until = usage.bucket.take(bytes - FREE_RESPONSE_BYTES);
+        }
     }
 }
 

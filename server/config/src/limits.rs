@@ -89,3 +89,16 @@ settings! {
         now private_elements: u32 = 128, in 1..=100_000;
     }
 }
+
+impl Limits {
+    /// Returns the limits for XML from a client or from the caller of a command.
+    pub fn xml(&self) -> xmpp_core::Limits {
+        xmpp_core::Limits {
+            stanza_bytes: self.stanza_bytes as usize,
+            elements: self.stanza_elements as usize,
+            depth: self.stanza_depth as usize,
+            attributes: self.stanza_attributes as usize,
+            ..xmpp_core::Limits::default()
+        }
+    }
+}

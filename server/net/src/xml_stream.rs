@@ -11,7 +11,7 @@ use socket2::{SockRef, TcpKeepalive};
 use tokio::net::TcpStream;
 use xmpp_core::{Frame, Limits, Scanner, StreamCondition, StreamError};
 
-use crate::socket::{Socket, buffers};
+use crate::socket::{Received, Socket, buffers};
 
 /// The time allowed from the start of a connection until it is authenticated.
 pub const NEGOTIATION_TIMEOUT: Duration = Duration::from_secs(30);
@@ -104,16 +104,16 @@ impl XmlStream {
         }
     }
 
-    /// Reads available data into the scanner. Returns the number of bytes, or 0 if none is
-    /// available.
+    /// Reads available data into the scanner. Returns the number of bytes that count against
+    /// limits, which is 0 only if no input is available.
     pub fn try_read(&mut self) -> Result<usize, StreamEnd> {
         let mut buffer = buffers::read_buffer();
         match self.socket.try_read(&mut buffer) {
-            Ok(0) => Err(StreamEnd::Broken(ErrorKind::UnexpectedEof)),
+            Ok(Received::END) => Err(StreamEnd::Broken(ErrorKind::UnexpectedEof)),
             Ok(read) => {
-                self.scanner.feed(&buffer[..read]);
-                self.received = self.received.saturating_add(read);
-                Ok(read)
+                self.scanner.feed(&buffer[..read.data]);
+                self.received = self.received.saturating_add(read.wire);
+                Ok(read.wire.max(1))
             }
             Err(error) if error.kind() == ErrorKind::WouldBlock => Ok(0),
             Err(error) => Err(error.into()),

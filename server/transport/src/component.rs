@@ -294,7 +294,10 @@ impl Components {
                 match exchange.next(Instant::now() + NEGOTIATION_TIMEOUT).await? {
                     Some(Frame::Stanza(stanza)) => (stanza, None),
                     Some(Frame::Element(element)) => {
-                        (forwarded::as_stanza(&element).ok_or_else(unknown)?, None)
+                        let stanza = forwarded::as_stanza(&element).ok_or_else(unknown)?;
+                        // The scanner has not serialized this stanza, which escaping can enlarge.
+                        exchange.xml.scanner.check_size(&stanza)?;
+                        (stanza, None)
                     }
                     // Gateways build JIDs from foreign names, which may be invalid. The error goes
                     // to the gateway itself.

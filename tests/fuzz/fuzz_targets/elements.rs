@@ -22,7 +22,8 @@ fuzz_target!(|document: &str| {
     let trimmed = document.trim_matches([' ', '\t', '\n', '\r']);
     let differs =
         trimmed.starts_with("<?xml") || trimmed.contains("<xml:") || trimmed.contains('\r');
-    let is_repaired = ours.is_ok() && Element::parse_input(document.as_bytes()).is_err();
+    let limits = xmpp_core::Limits::default();
+    let is_repaired = ours.is_ok() && Element::parse_input(document.as_bytes(), limits).is_err();
     if differs || is_repaired || oracle::declares_twice(trimmed) || oracle::has_long_reference(trimmed) {
         return;
     }

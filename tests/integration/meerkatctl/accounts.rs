@@ -200,7 +200,7 @@ fn passwords_are_read_from_standard_input() {
     let refused = server.ctl_with_input(&change, "bell\u{7}\n").refused();
     assert_eq!(
         refused,
-        "a password must be non-empty and must not contain control characters"
+        "a password must have 1 to 4092 bytes, and no control characters"
     );
 
     let log = server.log();

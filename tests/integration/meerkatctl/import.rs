@@ -21,7 +21,7 @@ benvolio,localhost,peace
 
 const REFUSED: &str = "line 5: a row is jid,password or user,domain,password; this one has 1 fields
 line 6: this server does not serve its domain
-line 7: a password must be non-empty and must not contain control characters
+line 7: a password must have 1 to 4092 bytes, and no control characters
 line 8: a row is jid,password or user,domain,password; this one has 4 fields
 line 9: a quoted field must end with a quote, followed by a comma or a line break
 5 lines were rejected

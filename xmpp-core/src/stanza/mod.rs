@@ -249,17 +249,18 @@ impl Stanza {
         StanzaError::from_element(&error?)
     }
 
-    /// Parses one complete stanza, with or without `xmlns='jabber:client'`, for example from
-    /// storage or a test. Validates everything but the size. Names that would break a recipient's
-    /// parser are repaired; any other stanza that would get a stanza error on a stream fails here.
+    /// Parses one complete stanza that this server has written, with or without
+    /// `xmlns='jabber:client'`. The configured limits do not apply, so other input needs
+    /// [`Stanza::read_input`]. Names that would break a recipient's parser are repaired; any other
+    /// stanza that would get a stanza error on a stream fails here.
     pub fn read(xml: &[u8]) -> Result<Stanza, StreamError> {
         crate::xml::read_stanza(xml)
     }
 
-    /// Like [`Stanza::read`], for a user's input: it fails instead of repairing, and if the stanza
-    /// grows beyond what a stream with the limit `stanza_bytes` would forward.
-    pub fn read_input(xml: &[u8], stanza_bytes: usize) -> Result<Stanza, StreamError> {
-        crate::xml::read_input(xml, stanza_bytes)
+    /// Parses one complete stanza from outside. Fails unless a client's stream with these limits
+    /// would accept it.
+    pub fn read_input(xml: &[u8], limits: crate::Limits) -> Result<Stanza, StreamError> {
+        crate::xml::read_input(xml, limits)
     }
 }
 

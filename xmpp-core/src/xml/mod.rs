@@ -32,7 +32,9 @@ mod uri;
 use crate::ns;
 use crate::stanza::{Kind, Stanza};
 use crate::stanza_error::{Condition, StanzaError};
+use crate::stream_error::{Exceeded, StreamError};
 use hazard::Hazard;
+use scope::{DECLARATIONS_MAX, Scope};
 
 pub use element::Element;
 pub use header::StreamHeader;
@@ -78,9 +80,9 @@ impl Default for Limits {
 }
 
 impl Limits {
-    /// Limits for input that this server wrote or has already checked. Only the depth is limited,
-    /// and names that would break a recipient's parser are repaired.
-    pub const TRUSTED: Limits = Limits {
+    /// Limits for input that this server wrote or has already checked. Only the depth and the
+    /// growth are limited, and names that would break a recipient's parser are repaired.
+    const TRUSTED: Limits = Limits {
         stanza_bytes: usize::MAX,
         header_bytes: usize::MAX,
         elements: usize::MAX,
@@ -88,18 +90,23 @@ impl Limits {
         attributes: usize::MAX,
     };
 
-    /// Limits for a document from a user, whose size the caller has checked. libxml2 accepts 256
-    /// levels, some of which are needed to wrap a stanza.
-    const INPUT: Limits = Limits {
-        depth: 240,
-        ..Limits::TRUSTED
-    };
-
     /// Returns the maximum size of a stanza's payload as it is forwarded. The canonical form has no
     /// CDATA and no prefixes, so it can be larger than the input.
     pub fn canonical_bytes(&self) -> usize {
         let enlarged = self.stanza_bytes.saturating_mul(2).min(ENLARGED_MAX_BYTES);
         self.stanza_bytes.max(enlarged)
+    }
+
+    /// Returns an empty scope for a standalone element of this size, which no scanner has checked.
+    fn standalone_scope<'a>(&self, bytes: usize) -> Result<Scope<'a>, StreamError> {
+        if bytes > self.stanza_bytes {
+            return Err(StreamError::exceeded(Exceeded::Bytes));
+        }
+        Ok(Scope::new(if *self == Limits::TRUSTED {
+            usize::MAX
+        } else {
+            DECLARATIONS_MAX
+        }))
     }
 }
 

@@ -95,24 +95,14 @@ pub fn second_header() -> StreamError {
     StreamError::new(StreamCondition::UnsupportedStanzaType).with_text("a second stream header")
 }
 
-/// Parses a standalone stanza, with or without `xmlns='jabber:client'`.
+/// Parses a trusted stanza.
 pub(crate) fn read_stanza(xml: &[u8]) -> Result<Stanza, StreamError> {
-    standalone_stanza(xml, Limits::TRUSTED)
+    read_input(xml, Limits::TRUSTED)
 }
 
-/// Like `read_stanza`, but refuses what that would repair.
-pub(crate) fn read_input(xml: &[u8], stanza_bytes: usize) -> Result<Stanza, StreamError> {
-    standalone_stanza(
-        xml,
-        Limits {
-            stanza_bytes,
-            ..Limits::INPUT
-        },
-    )
-}
-
-fn standalone_stanza(xml: &[u8], limits: Limits) -> Result<Stanza, StreamError> {
-    let mut scope = Scope::new(usize::MAX);
+/// Parses a standalone stanza, with or without `xmlns='jabber:client'`.
+pub(crate) fn read_input(xml: &[u8], limits: Limits) -> Result<Stanza, StreamError> {
+    let mut scope = limits.standalone_scope(xml.len())?;
     scope.declare("", Value::plain(ns::CLIENT))?;
     let text = standalone_text(xml)?;
     let read = frame(text, scope, ns::CLIENT, limits, &mut Vec::new())?;
@@ -154,7 +144,7 @@ fn stanza(
     scratch: &mut Vec<u8>,
 ) -> Result<Frame, StreamError> {
     let (mut stanza, mut fault) = envelope(kind, &tokens.attributes, &limits);
-    let mut max_bytes = limits.canonical_bytes();
+    let mut max_bytes = tokens.max_output_bytes();
     if tokens.position() > SHORT_TAG_BYTES {
         max_bytes = room_for_payload(&mut stanza, max_bytes, tokens);
     }
@@ -195,9 +185,6 @@ fn stanza(
 /// removed, because the error reply would repeat it.
 #[cold]
 fn room_for_payload(stanza: &mut Stanza, max_bytes: usize, tokens: &mut Tokens) -> usize {
-    if max_bytes == usize::MAX {
-        return max_bytes;
-    }
     let mut tag = Vec::new();
     stanza.write(&mut tag);
     if tag.len() > max_bytes {

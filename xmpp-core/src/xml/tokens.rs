@@ -117,6 +117,17 @@ impl<'a> Tokens<'a> {
         self.position() as u64 + self.work + self.scope.work()
     }
 
+    /// Returns the size to which the input may grow when it is serialized.
+    ///
+    /// Trusted input has a limit too, because a long namespace that is repeated for each use of its
+    /// prefix grows quadratically. Escaping enlarges text at most sixfold.
+    pub fn max_output_bytes(&self) -> usize {
+        match self.limits.canonical_bytes() {
+            usize::MAX => 8 * self.input.len() + (1 << 20),
+            limit => limit,
+        }
+    }
+
     /// Returns the number of bytes read.
     pub fn position(&self) -> usize {
         self.at

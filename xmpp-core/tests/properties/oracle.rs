@@ -56,7 +56,7 @@ proptest! {
         let Some(stanza) = read(&original) else {
             let expected = oracle(&format!("{HEADER}{original}</stream:stream>"));
             let is_repairable = Stanza::read(original.as_bytes()).is_ok()
-                && Stanza::read_input(original.as_bytes(), usize::MAX).is_err();
+                && Stanza::read_input(original.as_bytes(), Limits::default()).is_err();
             prop_assert!(expected.is_none() || declares_twice(&original) || is_repairable, "{original:?}");
             return Ok(());
         };
@@ -87,7 +87,8 @@ fn compare(document: &str) -> Result<(), TestCaseError> {
     let ours = Element::parse(document.as_bytes());
     let theirs = oracle(document);
     match (ours, theirs) {
-        (Ok(_), Some(_)) if Element::parse_input(document.as_bytes()).is_err() => {}
+        (Ok(_), Some(_))
+            if Element::parse_input(document.as_bytes(), Limits::default()).is_err() => {}
         (Ok(ours), Some(theirs)) => prop_assert_eq!(vec![tree(&ours)], theirs, "{:?}", document),
         (Err(_), None) => {}
         (Err(_), Some(_)) if document.contains("<xml:") || declares_twice(document) => {}

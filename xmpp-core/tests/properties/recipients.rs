@@ -129,8 +129,8 @@ fn each_parser_rejects_what_is_refused_for_its_sake() {
             );
         }
         let errors = [
-            Stanza::read_input(xml.as_bytes(), usize::MAX).unwrap_err(),
-            Element::parse_input(xml.as_bytes()).unwrap_err(),
+            Stanza::read_input(xml.as_bytes(), Limits::default()).unwrap_err(),
+            Element::parse_input(xml.as_bytes(), Limits::default()).unwrap_err(),
         ];
         for error in errors {
             assert_eq!(error.text.as_deref(), Some(text));
@@ -191,7 +191,7 @@ fn escaping_may_enlarge_a_stanza_up_to_the_limit_of_other_servers() {
         };
         assert!(written(&malformed.stanza).contains("too big"));
         assert!(written(&malformed.error_reply().unwrap()).len() < 512 << 10);
-        assert!(Stanza::read_input(xml.as_bytes(), Limits::default().stanza_bytes).is_err());
+        assert!(Stanza::read_input(xml.as_bytes(), Limits::default()).is_err());
     }
 }
 

@@ -74,7 +74,9 @@ impl RequestError {
             Self::Auth(failure @ AuthFailure::TooManyAttempts) => (failure.status(), "limit"),
             Self::Auth(failure @ AuthFailure::Unavailable(_)) => (failure.status(), "unavailable"),
             Self::Auth(failure) => (failure.status(), "wrong_credentials"),
-            Self::Body(error @ BodyError::TooLarge) => (error.status(), "limit"),
+            Self::Body(error @ (BodyError::TooLarge | BodyError::TooComplex)) => {
+                (error.status(), "limit")
+            }
             Self::Body(error) => (error.status(), "invalid_json_body"),
             Self::Busy(_) => (StatusCode::SERVICE_UNAVAILABLE, "unavailable"),
             Self::Method(_) => (StatusCode::METHOD_NOT_ALLOWED, "method_not_allowed"),

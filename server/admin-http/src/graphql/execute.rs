@@ -23,6 +23,10 @@ use crate::AdminSite;
 const MAX_OPERATIONS: usize = 100;
 /// The maximum size of a document from a caller without credentials.
 const MAX_ANONYMOUS_BYTES: usize = 8 << 10;
+/// The maximum size of a response. The expanded arguments of a request may have half of it.
+const MAX_BYTES: usize = 64 << 20;
+/// The same for a user, or a caller without credentials.
+const MAX_USER_BYTES: usize = 8 << 20;
 
 /// A valid request.
 pub struct Execution {
@@ -62,7 +66,11 @@ impl Execution {
         let schema = endpoint.schema()?;
         let document = endpoint.documents.parse(&schema, parameters.query)?;
         let operation = select(&document, parameters.operation_name.as_deref())?;
-        let mut inputs = Inputs::new(&schema, operation, parameters.variables)?;
+        let (max_bytes, xml) = (
+            max_bytes(&identity) / 2,
+            site.admin.node.config().limits.xml(),
+        );
+        let mut inputs = Inputs::new(&schema, operation, parameters.variables, max_bytes, xml)?;
         let mut fields = plan::plan(&schema, &document, operation, &mut inputs)?;
         if identity.caller.is_none() && (!operation.is_query() || fields.iter().any(is_category)) {
             return Err(RequestError::NoCredentials);
@@ -165,7 +173,7 @@ impl Execution {
         mut given: Option<Value>,
         is_only_command: bool,
     ) -> Result<Vec<u8>, RequestError> {
-        let mut response = ResponseWriter::new(&self.schema);
+        let mut response = ResponseWriter::new(&self.schema, max_bytes(&self.identity));
         for root in &self.fields {
             if !is_category(root) {
                 self.write_builtin(&mut response, root);
@@ -188,7 +196,11 @@ impl Execution {
             }
             response.end_category(start, is_null);
         }
-        Ok(response.finish())
+        let response = response.finish();
+        if let Some(caller) = &self.identity.caller {
+            self.admin.count_response(caller, response.len());
+        }
+        Ok(response)
     }
 
     fn write_builtin<'a>(&self, response: &mut ResponseWriter<'a>, field: &'a PlannedField) {
@@ -269,6 +281,13 @@ impl Call<'_> {
     pub fn forbidden(&self, refusal: Refusal) -> RequestError {
         let path = self.path.map(str::to_owned);
         RequestError::Forbidden { refusal, path }
+    }
+}
+
+fn max_bytes(identity: &Identity) -> usize {
+    match &identity.caller {
+        Some(caller) if caller.account.is_none() => MAX_BYTES,
+        _ => MAX_USER_BYTES,
     }
 }
 

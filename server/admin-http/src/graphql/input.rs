@@ -7,19 +7,23 @@ use apollo_compiler::executable::{Field, Operation};
 use apollo_compiler::schema::ExtendedType;
 use apollo_compiler::{Node, Schema};
 use serde_json::{Map, Value};
+use xmpp_core::Limits;
 
 use super::error::RequestError;
-use super::scalar;
+use super::{plan, scalar};
 
-/// The maximum size of all uses of variables together. Each use is a copy.
-const MAX_EXPANDED_BYTES: usize = 32 << 20;
+/// The memory of the smallest JSON object that has a field.
+const OBJECT_BYTES: usize = 640;
 
 /// The variables of a request.
 pub struct Inputs<'a> {
     schema: &'a Schema,
     /// The values or defaults of the declared variables. They are checked where they are used.
     pub variables: Map<String, Value>,
+    /// The size of all arguments so far. Each use of a variable or a fragment is a copy.
     expanded_bytes: usize,
+    max_bytes: usize,
+    xml_limits: Limits,
 }
 
 impl<'a> Inputs<'a> {
@@ -27,11 +31,15 @@ impl<'a> Inputs<'a> {
         schema: &'a Schema,
         operation: &Operation,
         mut given: Map<String, Value>,
+        max_bytes: usize,
+        xml_limits: Limits,
     ) -> Result<Inputs<'a>, RequestError> {
         let mut inputs = Inputs {
             schema,
             variables: Map::new(),
             expanded_bytes: 0,
+            max_bytes,
+            xml_limits,
         };
         for variable in &operation.variables {
             let name = variable.name.as_str();
@@ -61,6 +69,19 @@ impl<'a> Inputs<'a> {
     pub fn evaluate(&mut self, value: &ast::Value) -> Result<Value, RequestError> {
         // A number that JSON cannot hold stays text, which no numeric scalar accepts.
         let number = |text: &str| text.parse().map_or_else(|_| text.into(), Value::Number);
+        self.expanded_bytes += match value {
+            ast::Value::Variable(name) => self.variables.get(name.as_str()).map_or(0, size),
+            ast::Value::Enum(name) => name.len(),
+            ast::Value::String(text) => text.len(),
+            ast::Value::Int(digits) => digits.as_str().len(),
+            ast::Value::Float(digits) => digits.as_str().len(),
+            ast::Value::Object(fields) => {
+                OBJECT_BYTES + fields.iter().map(|(name, _)| name.len()).sum::<usize>()
+            }
+            _ => 0,
+        } + size_of::<Value>();
+        let unit = "bytes of expanded variables and fragments";
+        plan::check(self.expanded_bytes, self.max_bytes, unit)?;
         Ok(match value {
             ast::Value::Null => Value::Null,
             ast::Value::Enum(name) => name.as_str().into(),
@@ -69,13 +90,8 @@ impl<'a> Inputs<'a> {
             ast::Value::Int(value) => number(value.as_str()),
             ast::Value::Float(value) => number(value.as_str()),
             ast::Value::Variable(name) => {
-                let value = self.variables.get(name.as_str()).unwrap_or(&Value::Null);
-                self.expanded_bytes += size(value);
-                if self.expanded_bytes > MAX_EXPANDED_BYTES {
-                    let unit = "bytes of expanded variables";
-                    return Err(RequestError::TooComplex(MAX_EXPANDED_BYTES, unit));
-                }
-                value.clone()
+                let value = self.variables.get(name.as_str());
+                value.cloned().unwrap_or_default()
             }
             ast::Value::List(items) => {
                 let items = items.iter().map(|item| self.evaluate(item));
@@ -152,8 +168,10 @@ impl<'a> Inputs<'a> {
                 let why = format!("it must be one of {}", Vec::from_iter(known()).join(", "));
                 Err(invalid("unknown_enum", &why))
             }
-            (Some(ExtendedType::Scalar(_)), value) => scalar::coerce_input(name, value)
-                .map_err(|why| invalid("input_coercion", &why.to_string())),
+            (Some(ExtendedType::Scalar(_)), value) => {
+                scalar::coerce_input(name, value, self.xml_limits)
+                    .map_err(|why| invalid("input_coercion", &why.to_string()))
+            }
             _ => Err(invalid("type_mismatch", "it must be an object")),
         }
     }
@@ -169,7 +187,9 @@ fn size(value: &Value) -> usize {
     let content = match value {
         Value::String(text) => text.len(),
         Value::Array(items) => items.iter().map(size).sum(),
-        Value::Object(fields) => fields.iter().map(|(k, v)| k.len() + size(v)).sum(),
+        Value::Object(fields) => {
+            OBJECT_BYTES + fields.iter().map(|(k, v)| k.len() + size(v)).sum::<usize>()
+        }
         _ => 0,
     };
     size_of::<Value>() + content

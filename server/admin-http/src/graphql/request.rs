@@ -6,7 +6,7 @@ use meerkat_base::percent;
 use serde_json::{Map, Value};
 
 use super::error::RequestError;
-use crate::body;
+use crate::body::{self, BodyError};
 
 /// The parameters of a GraphQL request.
 pub struct Parameters {
@@ -41,9 +41,10 @@ impl Parameters {
 
     fn new(mut parameters: Map<String, Value>) -> Result<Parameters, RequestError> {
         let variables = match parameters.remove("variables").unwrap_or_default() {
-            Value::String(text) => {
-                serde_json::from_str(&text).map_err(|_| RequestError::InvalidVariables)?
-            }
+            Value::String(text) => match body::parse_json(text.as_bytes()) {
+                Err(BodyError::NotJson(_)) => return Err(RequestError::InvalidVariables),
+                parsed => parsed?,
+            },
             variables => variables,
         };
         let variables = match variables {

@@ -10,8 +10,6 @@ use super::error::{as_field_error, field_error};
 use super::plan::PlannedField;
 use super::scalar;
 
-const MAX_BYTES: usize = 64 << 20;
-
 /// The reason why a value was not written.
 pub enum Unwritten {
     /// It is null. The nearest enclosing value that may be null takes its place (GraphQL
@@ -35,15 +33,17 @@ pub struct ResponseWriter<'a> {
     /// The entries of `errors`, each followed by a comma.
     errors: Vec<u8>,
     path: Vec<PathSegment<'a>>,
+    max_bytes: usize,
 }
 
 impl<'a> ResponseWriter<'a> {
-    pub fn new(schema: &'a Schema) -> ResponseWriter<'a> {
+    pub fn new(schema: &'a Schema, max_bytes: usize) -> ResponseWriter<'a> {
         ResponseWriter {
             schema,
             data: br#"{"data":{"#.to_vec(),
             errors: Vec::new(),
             path: Vec::new(),
+            max_bytes,
         }
     }
 
@@ -89,7 +89,8 @@ impl<'a> ResponseWriter<'a> {
             Err(Unwritten::TooLarge) => {
                 self.data.truncate(before.0);
                 self.errors.truncate(before.1);
-                let why = format!("the response exceeds {MAX_BYTES} bytes; request less of it");
+                let max = self.max_bytes;
+                let why = format!("the response exceeds {max} bytes; request less of it");
                 self.field(field, &field_error("limit", &why, Value::Null))
             }
             written => written,
@@ -235,7 +236,7 @@ impl<'a> ResponseWriter<'a> {
     }
 
     fn check_size(&self) -> Result<(), Unwritten> {
-        if self.data.len() + self.errors.len() > MAX_BYTES {
+        if self.data.len() + self.errors.len() > self.max_bytes {
             return Err(Unwritten::TooLarge);
         }
         Ok(())

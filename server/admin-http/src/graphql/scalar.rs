@@ -2,7 +2,7 @@
 
 use meerkat_admin::commands::shared::history::Timestamp;
 use serde_json::Value;
-use xmpp_core::{Element, Jid, date};
+use xmpp_core::{Element, Exceeded, Jid, Limits, StreamCondition, date};
 
 /// The domain with which a local part or a resource is validated.
 const ANY_DOMAIN: &str = "example.com";
@@ -19,6 +19,8 @@ pub enum ScalarError {
     EmptyName(&'static str),
     #[error("it is malformed (failed_to_parse_{0})")]
     Malformed(&'static str),
+    #[error("it exceeds a limit: {0}")]
+    XmlLimit(std::borrow::Cow<'static, str>),
     #[error("it has no local part (jid_without_local_part)")]
     NoLocalPart,
     #[error("it has no resource (jid_without_resource)")]
@@ -28,7 +30,7 @@ pub enum ScalarError {
 }
 
 /// Converts the value of an argument, which is not null.
-pub fn coerce_input(scalar: &str, value: Value) -> Result<Value, ScalarError> {
+pub fn coerce_input(scalar: &str, value: Value, limits: Limits) -> Result<Value, ScalarError> {
     let is_int_from = |least: i32| {
         let range = i64::from(least)..=i64::from(i32::MAX);
         value.as_i64().is_some_and(|number| range.contains(&number))
@@ -41,7 +43,9 @@ pub fn coerce_input(scalar: &str, value: Value) -> Result<Value, ScalarError> {
         ("Boolean", _) => (value.is_boolean(), "true or false"),
         ("JsonObject", _) => (value.is_object(), "an object"),
         ("ID", Value::Number(number)) => return Ok(number.to_string().into()),
-        (_, Value::String(text)) => return Ok(normalize(scalar, text)?.map_or(value, Value::from)),
+        (_, Value::String(text)) => {
+            return Ok(normalize(scalar, text, limits)?.map_or(value, Value::from));
+        }
         _ => (false, "a string"),
     };
     if !is_valid {
@@ -51,7 +55,7 @@ pub fn coerce_input(scalar: &str, value: Value) -> Result<Value, ScalarError> {
 }
 
 /// Validates a string. Returns its normalized form, if the scalar has one.
-fn normalize(scalar: &str, text: &str) -> Result<Option<String>, ScalarError> {
+fn normalize(scalar: &str, text: &str, limits: Limits) -> Result<Option<String>, ScalarError> {
     let name = |kind, normalized: Option<&str>| match normalized {
         _ if text.is_empty() => Err(ScalarError::EmptyName(kind)),
         Some(normalized) => Ok(Some(normalized.to_owned())),
@@ -96,9 +100,15 @@ fn normalize(scalar: &str, text: &str) -> Result<Option<String>, ScalarError> {
         }
         "XmlElement" => {
             let stripped = strip_xml_declaration(text);
-            match Element::parse(stripped.unwrap_or(text).as_bytes()) {
-                Ok(_) => Ok(stripped.map(str::to_owned)),
-                Err(_) => Err(ScalarError::Malformed("xml")),
+            // The command has its own errors for the size, and for names that break recipients.
+            let error = Element::parse_input(stripped.unwrap_or(text).as_bytes(), limits).err();
+            let error = error.filter(|error| error.exceeded != Some(Exceeded::Bytes));
+            match error.map(|error| (error.condition, error.text)) {
+                None | Some((StreamCondition::BadFormat, _)) => Ok(stripped.map(str::to_owned)),
+                Some((StreamCondition::PolicyViolation, Some(why))) => {
+                    Err(ScalarError::XmlLimit(why))
+                }
+                Some(_) => Err(ScalarError::Malformed("xml")),
             }
         }
         _ => Ok(None),

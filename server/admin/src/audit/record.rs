@@ -131,7 +131,7 @@ impl Drop for PendingRecord<'_> {
             return;
         }
         let mut record = self.record();
-        let request = self.call.request();
+        let request = self.call.request(self.admin.node.config().limits.xml());
         if let Some(request) = &request {
             // The argument `to` overrides the stanza's, and is a target already.
             let to = request

@@ -4,6 +4,7 @@ use serde::{Deserialize, Serialize};
 use xmpp_core::{Element, Type, ns};
 
 use super::shared::account_data::{hosted_account, provision_account, query_as, require_feature};
+use super::stanza;
 use crate::rule::Effect::{Change, ReadPrivate};
 use crate::rule::Rule;
 use crate::rule::Target::Account;
@@ -72,7 +73,8 @@ async fn get(admin: &Admin, arguments: GetPrivate) -> Result<String, Refusal> {
     require_module(admin)?;
     let wanted = Element::new(&arguments.element, &arguments.name_space);
     // The name is not escaped, so markup in it would change the request.
-    if !Element::parse(wanted.to_xml().as_bytes()).is_ok_and(|parsed| parsed == wanted) {
+    let parsed = Element::parse_input(wanted.to_xml().as_bytes(), admin.node.config().limits.xml());
+    if !parsed.is_ok_and(|parsed| parsed == wanted) {
         return Err(bad("the element's name or namespace is not valid in XML"));
     }
     let query = query(wanted)?;
@@ -84,9 +86,12 @@ async fn get(admin: &Admin, arguments: GetPrivate) -> Result<String, Refusal> {
 
 async fn set(admin: &Admin, arguments: SetPrivate) -> Result<String, Refusal> {
     require_module(admin)?;
-    let element = Element::parse_input(arguments.element_string.as_bytes()).map_err(|error| {
+    let limits = admin.node.config().limits.xml();
+    let element = Element::parse_input(arguments.element_string.as_bytes(), limits);
+    let element = element.map_err(|error| {
         let why = error.text.as_deref().unwrap_or(error.condition.as_str());
-        bad(&format!("elementString is not one XML element: {why}"))
+        let why = format!("elementString is not one XML element within the limits: {why}");
+        Refusal::new(stanza::code_of(&error, Code::BadRequest), why)
     })?;
     let xml = element.to_xml();
     let query = query(element)?;

@@ -444,7 +444,7 @@ async fn an_import_tries_every_row() {
         (7, "this server does not serve its domain"),
         (
             8,
-            "a password must be non-empty and must not contain control characters",
+            "a password must have 1 to 4092 bytes, and no control characters",
         ),
     ];
     assert_eq!(
@@ -508,7 +508,7 @@ async fn import_accepts_scram_credentials_from_another_server() {
     );
     assert_eq!(
         refused[1].1,
-        "a password must be non-empty and must not contain control characters"
+        "a password must have 1 to 4092 bytes, and no control characters"
     );
     assert_eq!(refused[2].1, "the account romeo@example.com exists already");
     // The two accounts with only SHA-1 credentials cannot log in with these mechanisms.

@@ -48,6 +48,25 @@ pub enum Socket {
     Closed,
 }
 
+/// The result of one read. Both numbers are 0 if the peer has closed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Received {
+    /// The bytes of the stream that are now in the buffer.
+    pub data: usize,
+    /// The bytes that were taken from the network. Limits count these, because TLS records and
+    /// WebSocket frames need not contain any data.
+    pub wire: usize,
+}
+
+impl Received {
+    /// The peer has closed.
+    pub const END: Received = Received { data: 0, wire: 0 };
+
+    fn unframed(data: usize) -> Received {
+        Received { data, wire: data }
+    }
+}
+
 impl Socket {
     /// Wraps a connection whose TLS handshake is complete.
     pub fn tls(stream: TcpStream, connection: impl Into<Connection>) -> Socket {
@@ -111,15 +130,15 @@ impl Socket {
         }
     }
 
-    /// Reads available data. Returns 0 if the peer has closed, and `WouldBlock` if there is no
-    /// data.
-    pub fn try_read(&self, buffer: &mut [u8]) -> io::Result<usize> {
+    /// Reads available input, or fails with `WouldBlock`. After a read without data, more input may
+    /// be available at once.
+    pub fn try_read(&self, buffer: &mut [u8]) -> io::Result<Received> {
         match self {
-            Socket::Plain(stream) => read_plain(stream, buffer),
+            Socket::Plain(stream) => read_plain(stream, buffer).map(Received::unframed),
             Socket::Tls(stream, connection) => read_tls(stream, &mut connection.lock(), buffer),
             Socket::WebSocket(web) => web.try_read(buffer),
-            Socket::Bosh(bosh) => bosh.from_client.try_read(buffer),
-            Socket::Memory(memory) => memory.try_read(buffer),
+            Socket::Bosh(bosh) => bosh.from_client.try_read(buffer).map(Received::unframed),
+            Socket::Memory(memory) => memory.try_read(buffer).map(Received::unframed),
             Socket::Closed => Err(closed()),
         }
     }
@@ -215,7 +234,10 @@ impl Socket {
                 let mut buffer = buffers::read_buffer();
                 let read = match self {
                     Socket::Plain(stream) | Socket::Tls(stream, _) => stream.try_read(&mut buffer),
-                    Socket::WebSocket(web) => web.inner.try_read(&mut buffer),
+                    Socket::WebSocket(web) => web
+                        .inner
+                        .try_read(&mut buffer)
+                        .map(|read| read.wire.max(read.data)),
                     Socket::Bosh(bosh) => bosh.from_client.try_read(&mut buffer),
                     Socket::Memory(memory) => memory.try_read(&mut buffer),
                     Socket::Closed => Err(closed()),
@@ -268,16 +290,22 @@ fn read_tls(
     stream: &TcpStream,
     connection: &mut Connection,
     buffer: &mut [u8],
-) -> io::Result<usize> {
+) -> io::Result<Received> {
+    let mut wire = 0;
     loop {
         match connection.reader().read(buffer) {
             Err(e) if e.kind() == io::ErrorKind::WouldBlock => {}
             // Treat a TCP close without `close_notify` as a normal end of stream.
-            Err(e) if e.kind() == io::ErrorKind::UnexpectedEof => return Ok(0),
-            done => return done,
+            Err(e) if e.kind() == io::ErrorKind::UnexpectedEof => return Ok(Received::END),
+            Ok(0) => return Ok(Received::END),
+            done => return done.map(|data| Received { data, wire }),
         }
-        if connection.read_tls(&mut NonBlocking(stream))? == 0 {
-            return Ok(0);
+        match connection.read_tls(&mut NonBlocking(stream)) {
+            Ok(0) => return Ok(Received::END),
+            Err(e) if e.kind() == io::ErrorKind::WouldBlock && wire > 0 => {
+                return Ok(Received { data: 0, wire });
+            }
+            read => wire += read?,
         }
         let processed = connection.process_new_packets();
         // An alert, a key update or a ticket may have to be sent.
@@ -333,7 +361,7 @@ mod tests {
         let (mut client, server) = sockets().await;
         client.write_all(&[b'x'; 10_000]).await.unwrap();
         server.readable().await.unwrap();
-        assert_eq!(server.try_read(&mut [0; 100]).unwrap(), 100);
+        assert_eq!(server.try_read(&mut [0; 100]).unwrap().data, 100);
         server.write_all(b"</stream:stream>").await.unwrap();
         server.close();
         let server = Task::isolated("test").spawn(async move { server.linger().await });

@@ -54,6 +54,9 @@ pub struct AccountManager {
     pub(crate) groups: OnceLock<Weak<Groups>>,
 }
 
+/// The maximum length of a new password. It is that up to which Unicode text is prepared.
+pub const MAX_PASSWORD_BYTES: usize = 4_092;
+
 /// The reason why an account operation failed. The `Display` output is meant for the operator.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum AccountError {
@@ -63,8 +66,8 @@ pub enum AccountError {
     /// This server does not serve the domain.
     #[error("this server does not serve the domain {0}")]
     NotServed(String),
-    /// The password is empty or contains a disallowed character (RFC 8265 section 4.2).
-    #[error("a password must be non-empty and must not contain control characters")]
+    /// The password is empty, too long, or contains a disallowed character (RFC 8265 section 4.2).
+    #[error("a password must have 1 to {MAX_PASSWORD_BYTES} bytes, and no control characters")]
     BadPassword,
     /// The account already exists.
     #[error("the account {0} exists already")]
@@ -455,8 +458,7 @@ impl AccountManager {
         policy: KeyPolicy,
         password: &str,
     ) -> Result<Vec<ScramSecret>, AccountError> {
-        let password =
-            PreparedPassword::new(password).map_err(|BadPassword| AccountError::BadPassword)?;
+        let password = prepare_new_password(password)?;
         self.hash(move || policy.derive(&password)).await
     }
 
@@ -488,4 +490,11 @@ fn served(router: &Router, domain: &str) -> AccountResult {
     } else {
         Err(AccountError::NotServed(domain.to_owned()))
     }
+}
+
+fn prepare_new_password(password: &str) -> Result<PreparedPassword, AccountError> {
+    if password.len() > MAX_PASSWORD_BYTES {
+        return Err(AccountError::BadPassword);
+    }
+    PreparedPassword::new(password).map_err(|BadPassword| AccountError::BadPassword)
 }

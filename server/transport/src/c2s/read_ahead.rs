@@ -9,6 +9,7 @@ use std::io::ErrorKind;
 use std::pin::pin;
 use std::sync::Arc;
 
+use meerkat_net::socket::Received;
 use meerkat_router::session::Delivery;
 use meerkat_telemetry::limit::LimitKind;
 use xmpp_core::xml::{Frame, Malformed};
@@ -110,7 +111,7 @@ impl Reader {
             };
             let is_throttled = self.router.memory_pressure().is_critical();
             let read = match self.read(is_throttled) {
-                Ok(read) if read > 0 => read,
+                Ok(read) if read != Received::END => read,
                 Err(e) if is_connected && e.kind() == ErrorKind::WouldBlock => continue,
                 _ if is_managed => return Turn::Stopped(Stop::Lost),
                 _ => {
@@ -118,13 +119,13 @@ impl Reader {
                     continue;
                 }
             };
-            if !is_managed {
+            if !is_managed && read.data > 0 {
                 session.record_activity(self.router.now());
             }
             if let Some(until) = self.count_input(read) {
                 tokio::time::sleep_until(until).await;
             }
-            if is_throttled && !self.throttle(read, ahead.bytes).await {
+            if is_throttled && !self.throttle(read.data, ahead.bytes).await {
                 return Turn::Stopped(Stop::Ended);
             }
             tokio::task::coop::consume_budget().await;

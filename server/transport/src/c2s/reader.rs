@@ -10,7 +10,7 @@ use std::task::Poll;
 use meerkat_base::memory_pressure::THROTTLED_READ_BYTES;
 use meerkat_base::rate_limit::token_bucket::TokenBucket;
 use meerkat_base::task::Task;
-use meerkat_net::socket::{Socket, buffers};
+use meerkat_net::socket::{Received, Socket, buffers};
 use meerkat_router::session::{Delivery, End, PutResult, Session};
 use meerkat_router::{Handled, Router, may_overtake_read_position};
 use meerkat_storage::request_time;
@@ -139,16 +139,19 @@ impl Reader {
             self.session.held.set_input(self.scanner.memory());
             let is_throttled = self.router.memory_pressure().is_critical();
             let read = match self.read(is_throttled) {
-                Ok(0) => return Some(Stop::Lost),
+                Ok(Received::END) => return Some(Stop::Lost),
                 Ok(read) => read,
                 Err(e) if e.kind() == ErrorKind::WouldBlock => return None,
                 Err(_) => return Some(Stop::Lost),
             };
-            self.session.record_activity(self.router.now());
+            // A browser answers WebSocket pings even if the page has stopped.
+            if read.data > 0 {
+                self.session.record_activity(self.router.now());
+            }
             if let Some(until) = self.count_input(read) {
                 tokio::time::sleep_until(until).await;
             }
-            if is_throttled && !Box::pin(self.throttle(read, 0)).await {
+            if is_throttled && !Box::pin(self.throttle(read.data, 0)).await {
                 return Some(Stop::Ended);
             }
             // After a stall, keep the checkpoint until the socket is drained: the client may have
@@ -162,9 +165,9 @@ impl Reader {
         }
     }
 
-    /// Feeds the scanner from the socket, and returns the number of bytes.
+    /// Feeds the scanner from the socket.
     #[inline]
-    pub(super) fn read(&mut self, is_throttled: bool) -> io::Result<usize> {
+    pub(super) fn read(&mut self, is_throttled: bool) -> io::Result<Received> {
         let mut buffer = buffers::read_buffer();
         let limit = if is_throttled {
             THROTTLED_READ_BYTES
@@ -172,16 +175,16 @@ impl Reader {
             buffer.len()
         };
         let read = self.socket.try_read(&mut buffer[..limit])?;
-        self.scanner.feed(&buffer[..read]);
+        self.scanner.feed(&buffer[..read.data]);
         Ok(read)
     }
 
     /// Counts bytes that were read. Returns the end of the pause that the rate limit requires.
     #[inline]
-    pub(super) fn count_input(&mut self, bytes: usize) -> Option<Instant> {
-        self.router.metrics().bytes_in(bytes);
+    pub(super) fn count_input(&mut self, read: Received) -> Option<Instant> {
+        self.router.metrics().bytes_in(read.data);
         self.bucket
-            .take(bytes)
+            .take(read.wire)
             .inspect(|_| self.router.metrics().throttled())
     }
 

@@ -58,7 +58,7 @@ impl Settings {
     pub fn new(config: Arc<Config>, router: &Router, fake_key: [u8; 32]) -> Settings {
         let stream = |start_tls| Arc::new(stream_settings(&config, router, fake_key, start_tls));
         Settings {
-            limits: limits(&config),
+            limits: config.limits.xml(),
             task: Arc::new(task_settings(&config)),
             reader: Arc::new(reader_settings(&config)),
             required: stream(StartTls::Required),
@@ -79,17 +79,6 @@ impl Settings {
             TlsMode::StarttlsOptional => self.optional.clone(),
             TlsMode::Direct | TlsMode::None => self.off.clone(),
         }
-    }
-}
-
-fn limits(config: &Config) -> Limits {
-    let limits = &config.limits;
-    Limits {
-        stanza_bytes: limits.stanza_bytes as usize,
-        elements: limits.stanza_elements as usize,
-        depth: limits.stanza_depth as usize,
-        attributes: limits.stanza_attributes as usize,
-        ..Limits::default()
     }
 }
 

@@ -5,11 +5,10 @@ use std::sync::Arc;
 
 use compact_str::CompactString;
 
-use super::Limits;
-use super::escape;
-use super::scope::Scope;
+use super::scope::{DECLARATIONS_MAX, Scope};
 use super::tag::Value;
 use super::tokens::{Start, Token, Tokens};
+use super::{Hazard, Limits, escape};
 use crate::ns;
 use crate::stream_error::StreamError;
 
@@ -227,16 +226,31 @@ impl Element {
         texts.collect()
     }
 
-    /// Parses one standalone element, which may be surrounded by white space. Applies the same
-    /// checks as a stream's scanner, except for the size. Names that would break a recipient's
-    /// parser are repaired.
+    /// Parses one standalone element that this server has written, which may be surrounded by white
+    /// space. The configured limits do not apply, so other input needs [`Element::parse_input`].
+    /// Names that would break a recipient's parser are repaired.
     pub fn parse(xml: &[u8]) -> Result<Element, StreamError> {
         Element::parse_with_default(xml, "")
     }
 
-    /// Like [`Element::parse`], for a user's input: it fails instead of repairing.
-    pub fn parse_input(xml: &[u8]) -> Result<Element, StreamError> {
-        Element::parse_within(super::read::standalone_text(xml)?, "", Limits::INPUT)
+    /// Parses one standalone element from outside, with the checks of a stream that has these limits.
+    pub fn parse_input(xml: &[u8], limits: Limits) -> Result<Element, StreamError> {
+        Element::parse_within(super::read::standalone_text(xml)?, "", limits)
+    }
+
+    /// Parses only the start tag of a standalone element from outside, and returns the element
+    /// without its content. It accepts every tag that any configured limits would.
+    pub fn parse_start_tag(xml: &[u8]) -> Result<Element, StreamError> {
+        let limits = Limits {
+            attributes: 1_024,
+            ..Limits::default()
+        };
+        let text = super::read::standalone_text(xml)?;
+        let mut tokens = Tokens::new(text, Scope::new(DECLARATIONS_MAX), limits);
+        match tokens.next()? {
+            Some(Token::Start(start)) => Ok(Element::begin(&start, &mut tokens)),
+            _ => Err(StreamError::not_well_formed("no element")),
+        }
     }
 
     /// Like [`Element::parse`], but an element without `xmlns` is in the namespace `default_ns`.
@@ -250,7 +264,7 @@ impl Element {
     }
 
     fn parse_within(xml: &str, parent_ns: &str, limits: Limits) -> Result<Element, StreamError> {
-        let mut scope = Scope::new(usize::MAX);
+        let mut scope = limits.standalone_scope(xml.len())?;
         scope.declare("", Value::any(parent_ns))?;
         let mut tokens = Tokens::new(xml, scope, limits);
         let Some(Token::Start(start)) = tokens.next()? else {
@@ -276,14 +290,21 @@ impl Element {
         }
         // Iterative, because the peer controls the depth.
         let mut ancestors: Vec<Element> = Vec::new();
+        // The tree shares a namespace among its elements, but its serialization repeats it.
+        let mut declared_bytes = 0;
         while let Some(token) = tokens.next()? {
             match token {
-                Token::Start(start) if start.empty => element.push(Element::begin(&start, tokens)),
                 Token::Start(start) => {
-                    ancestors.push(std::mem::replace(
-                        &mut element,
-                        Element::begin(&start, tokens),
-                    ));
+                    let child = Element::begin(&start, tokens);
+                    declared_bytes += child.declared_bytes(&element);
+                    if declared_bytes > tokens.max_output_bytes() {
+                        return Err(StreamError::stanza_too_big(Hazard::Size.description()));
+                    }
+                    if start.empty {
+                        element.push(child);
+                    } else {
+                        ancestors.push(std::mem::replace(&mut element, child));
+                    }
                 }
                 Token::Text(text) => element.push_text(&text.text),
                 Token::Character(character) => {
@@ -299,6 +320,30 @@ impl Element {
             }
         }
         Err(StreamError::not_well_formed("an element that does not end"))
+    }
+
+    /// Returns the size of the namespaces that the start tag of a parsed element has to declare.
+    fn declared_bytes(&self, parent: &Element) -> usize {
+        let is_inherited = Arc::ptr_eq(&self.namespace, &parent.namespace);
+        let mut bytes = if is_inherited {
+            0
+        } else {
+            self.namespace.len()
+        };
+        let prefixed = self
+            .attributes
+            .iter()
+            .filter_map(|it| it.namespace.as_ref());
+        for (index, (uri, prefix)) in prefixed.clone().enumerate() {
+            if prefixed
+                .clone()
+                .take(index)
+                .all(|(_, other)| other != prefix)
+            {
+                bytes += uri.len();
+            }
+        }
+        bytes
     }
 
     fn begin(start: &Start, tokens: &mut Tokens) -> Element {
@@ -338,7 +383,8 @@ impl Element {
     fn write_with(&self, parent_ns: &str, write_text: fn(&str, &mut Vec<u8>), out: &mut Vec<u8>) {
         out.push(b'<');
         out.extend_from_slice(self.name.as_bytes());
-        if *self.namespace != *parent_ns {
+        // Comparing a long inherited namespace for each element would take quadratic time.
+        if !std::ptr::eq(&*self.namespace, parent_ns) && *self.namespace != *parent_ns {
             escape::attribute("xmlns", &self.namespace, out);
         }
         self.write_attributes(out);

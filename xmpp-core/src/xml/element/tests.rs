@@ -99,6 +99,29 @@ fn deep_trees() {
 }
 
 #[test]
+fn a_long_namespace_is_not_multiplied() {
+    let long = "n".repeat(100_000);
+    for used in ["<p:b/>", "<b p:c=''/>"] {
+        let xml = format!(
+            "<message xmlns:p='urn:{long}'>{}</message>",
+            used.repeat(8_000)
+        );
+        assert!(Element::parse_input(xml.as_bytes(), Limits::default()).is_err());
+        assert!(Element::parse(xml.as_bytes()).is_err());
+        assert!(crate::Stanza::read(xml.as_bytes()).is_err());
+        assert!(Element::parse_start_tag(xml.as_bytes()).is_ok());
+    }
+    let attributes: String = (0..90).map(|number| format!(" p:a{number}=''")).collect();
+    for once in [
+        format!("<a xmlns='urn:{long}'>{}</a>", "<b/>".repeat(8_000)),
+        format!("<a><b xmlns:p='urn:{long}'{attributes}/></a>"),
+    ] {
+        let element = Element::parse_input(once.as_bytes(), Limits::default()).unwrap();
+        assert_eq!(element.to_xml(), once);
+    }
+}
+
+#[test]
 fn parse_accepts_exactly_one_element() {
     for xml in [
         "",

@@ -185,6 +185,16 @@ impl Scanner {
         self.limits = limits;
     }
 
+    /// Fails if a stanza that was converted from a [`Frame::Element`] is too big to forward.
+    pub fn check_size(&self, stanza: &crate::Stanza) -> Result<(), StreamError> {
+        let mut xml = Vec::new();
+        stanza.write(&mut xml);
+        if xml.len() > self.limits.canonical_bytes() {
+            return Err(StreamError::exceeded(Exceeded::Bytes));
+        }
+        Ok(())
+    }
+
     /// Returns the work done so far, for comparison with the input size: bytes examined plus name
     /// comparisons.
     pub fn work(&self) -> u64 {

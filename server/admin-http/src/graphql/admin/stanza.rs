@@ -67,7 +67,8 @@ fn sender(arguments: &Value) -> Value {
 /// MongooseIM has a code for each way in which an address makes a stanza invalid.
 fn address_error(refusal: &Refusal, arguments: &Value) -> Option<Value> {
     let xml = arguments["stanza"].as_str();
-    let stanza = Element::parse(xml.filter(|_| refusal.code == BadStanza)?.as_bytes()).ok()?;
+    let xml = xml.filter(|_| refusal.code == BadStanza)?;
+    let stanza = Element::parse_start_tag(xml.as_bytes()).ok()?;
     let is_valid = |name| stanza.attribute(name).map(|jid| Jid::parse(jid).is_ok());
     let code = match (is_valid("from"), is_valid("to")) {
         (Some(false), _) => "invalid_sender",

@@ -37,7 +37,9 @@ const fn sending(command: &str) -> Operation {
 fn with_default_sender(arguments: &Value) -> Value {
     let mut changed = arguments.clone();
     let xml = arguments["stanza"].as_str().unwrap_or_default();
-    if Element::parse(xml.as_bytes()).is_ok_and(|stanza| stanza.attribute("from").is_some()) {
+    if Element::parse_start_tag(xml.as_bytes())
+        .is_ok_and(|stanza| stanza.attribute("from").is_some())
+    {
         changed["from"] = Value::Null;
     }
     changed

@@ -192,7 +192,7 @@ enum PemFileError {
 
 /// Reads a PEM file in `meerkatctl`, so that the server needs no access to the file.
 fn read_pem(file: &str) -> Result<String, PemFileError> {
-    const MAX_BYTES: usize = 128 * 1024;
+    use crate::text_limits::MAX_PEM_BYTES as MAX_BYTES;
     let mut bytes = Vec::new();
     if File::open(file)?
         .take(MAX_BYTES as u64)

@@ -14,7 +14,7 @@ use meerkat_storage::idempotency::NewKey;
 use meerkat_telemetry::limit::LimitKind;
 use serde::{Deserialize, Serialize};
 use xmpp_core::{
-    BareJid, Condition, Element, Jid, Kind, Stanza, StanzaError, StreamError, Type, ns,
+    BareJid, Condition, Element, Jid, Kind, Limits, Stanza, StanzaError, StreamError, Type, ns,
 };
 
 use self::messages::{GetLastMessages, SubscribeForMessages};
@@ -457,7 +457,7 @@ async fn send_iq_request(admin: &Admin, iq: Stanza, to: &Jid) -> Result<String, 
     Ok(xml(&answer.ok_or_else(silent)?.with_id(&id)))
 }
 
-fn check_size(xml: &[u8], admin: &Admin) -> Result<(), Refusal> {
+pub(crate) fn check_size(xml: &[u8], admin: &Admin) -> Result<(), Refusal> {
     let most = admin.node.config().limits.stanza_bytes;
     if xml.len() as u64 > u64::from(most) {
         admin.node.metrics.limit_reached(LimitKind::StanzaBytes);
@@ -472,26 +472,24 @@ fn check_size(xml: &[u8], admin: &Admin) -> Result<(), Refusal> {
 /// Parses a stanza with the same validation as a client's stanza.
 fn read(xml: &[u8], admin: &Admin) -> Result<Stanza, Refusal> {
     check_size(xml, admin)?;
-    let max_bytes = admin.node.config().limits.stanza_bytes as usize;
-    parse_with(xml, |xml| Stanza::read_input(xml, max_bytes)).map_err(|error| {
-        let condition = error.condition.as_str();
+    parse(xml, admin.node.config().limits.xml()).map_err(|error| {
+        let (code, condition) = (code_of(&error, Code::BadStanza), error.condition.as_str());
         let why = error.text.map_or_else(
             || condition.to_owned(),
             |text| format!("{condition}, {text}"),
         );
-        Refusal::new(Code::BadStanza, format!("invalid stanza: {why}"))
+        Refusal::new(code, format!("invalid stanza: {why}"))
     })
 }
 
-/// Parses a stanza. An IQ gets an `id` if it has none, which the parser would reject.
-pub(crate) fn parse(xml: &[u8]) -> Result<Stanza, StreamError> {
-    parse_with(xml, Stanza::read)
+/// Returns the code for XML that was refused, which is `invalid` unless it exceeds a limit.
+pub(super) fn code_of(error: &StreamError, invalid: Code) -> Code {
+    error.exceeded.map_or(invalid, |_| Code::Limit)
 }
 
-fn parse_with(
-    xml: &[u8],
-    read: impl Fn(&[u8]) -> Result<Stanza, StreamError>,
-) -> Result<Stanza, StreamError> {
+/// Parses a stanza. An IQ gets an `id` if it has none, which the parser would reject.
+pub(crate) fn parse(xml: &[u8], limits: Limits) -> Result<Stanza, StreamError> {
+    let read = |xml: &[u8]| Stanza::read_input(xml, limits);
     read(xml).or_else(|error| {
         let Some(rest) = xml.strip_prefix(b"<iq") else {
             return Err(error);

@@ -17,12 +17,8 @@ use parking_lot::Mutex;
 use tokio::time::Instant;
 use xmpp_core::framing::pieces;
 
-use super::{Socket, buffers};
+use super::{Received, Socket, buffers};
 use frames::{CLOSE, Incoming, NORMAL, PING, PONG, TEXT, write_frame};
-
-/// The maximum number of consecutive reads without stream data. Such reads bypass the stream's rate
-/// limit.
-const EMPTY_READS: usize = 16;
 
 /// The server's side of a WebSocket connection, after the HTTP upgrade.
 pub struct WebSocket {
@@ -66,27 +62,24 @@ impl WebSocket {
         }
     }
 
-    pub(crate) fn try_read(&self, buffer: &mut [u8]) -> io::Result<usize> {
+    pub(crate) fn try_read(&self, buffer: &mut [u8]) -> io::Result<Received> {
         let mut incoming = self.incoming.lock();
-        for _ in 0..EMPTY_READS {
-            // Reserve the first byte for the boundary of a message whose header arrived in an
-            // earlier read.
-            let read = if incoming.closure.is_none() {
-                self.inner.try_read(&mut buffer[1..])?
-            } else {
-                0
-            };
-            let kept = incoming.unframe(&mut buffer[..=read]);
-            incoming
-                .ping
-                .take()
-                .inspect(|ping| self.send_control(PONG, ping));
-            if kept > 0 || read == 0 {
-                return Ok(kept);
-            }
+        if incoming.closure.is_some() {
+            return Ok(Received::END);
         }
-        incoming.closure = Some((1008, "too many frames without content"));
-        Ok(0)
+        // Reserve the first byte for the boundary of a message whose header arrived in an earlier
+        // read.
+        let read = self.inner.try_read(&mut buffer[1..])?;
+        let data = incoming.unframe(&mut buffer[..=read.data]);
+        if let Some(ping) = incoming.ping.take() {
+            self.send_control(PONG, &ping);
+        }
+        if data == 0 && incoming.closure.is_some() {
+            return Ok(Received::END);
+        }
+        // TLS may have buffered these frames. They were counted then, but this is not the end.
+        let wire = read.wire.max(usize::from(read.data > 0));
+        Ok(Received { data, wire })
     }
 
     /// Writes complete XML elements, and always accepts all of them.

@@ -276,10 +276,8 @@ impl AccountManager {
         let policy = self.check_new(&jid).await.map_err(RowError::Account)?;
         let source = match &*keys {
             "" => {
-                let prepared = PreparedPassword::new(&password);
-                KeySource::Password(
-                    prepared.map_err(|_| RowError::Account(AccountError::BadPassword))?,
-                )
+                let prepared = super::prepare_new_password(&password);
+                KeySource::Password(prepared.map_err(RowError::Account)?)
             }
             keys => KeySource::Keys(credentials::parse(keys).map_err(RowError::Keys)?),
         };

@@ -175,6 +175,7 @@ impl C2s {
             Request {
                 rid,
                 body,
+                bytes: bytes.len(),
                 is_encrypted,
                 reply,
             },

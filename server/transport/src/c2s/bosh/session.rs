@@ -28,10 +28,14 @@ const REQUESTS: usize = 2;
 const VERSION: (u32, u32) = (1, 11);
 /// How long the first and the last request wait for the stream, regardless of `wait`.
 const OPEN_CLOSE_TIMEOUT: Duration = Duration::from_secs(5);
+/// The part of a request that need not be content, and does not count against the rate limit.
+const WRAPPER_BYTES: usize = 1_024;
 
 pub struct Request {
     pub rid: u64,
     pub body: Element,
+    /// The size of the body as it was received.
+    pub bytes: usize,
     pub is_encrypted: bool,
     pub reply: oneshot::Sender<String>,
 }
@@ -84,6 +88,7 @@ impl BoshSession {
             body,
             is_encrypted,
             reply,
+            ..
         } = first;
         let hold = number(&body, "hold").unwrap_or(1).min(1);
         let wait = number(&body, "wait")
@@ -213,22 +218,20 @@ impl BoshSession {
         self.rid = request.rid;
         self.held = Some(request.reply);
         self.until = Instant::now() + self.wait;
-        if body
-            .attribute_ns("restart", XBOSH)
-            .and_then(forms::parse_boolean)
-            == Some(true)
-        {
-            return self.header.write("", &mut self.input);
+        let start = self.input.len();
+        let restart = body.attribute_ns("restart", XBOSH);
+        if restart.and_then(forms::parse_boolean) == Some(true) {
+            self.header.write("", &mut self.input);
+        } else {
+            // A stanza without a namespace is treated as `jabber:client`. Escaping must not make it
+            // exceed the stream's size limit.
+            body.elements()
+                .for_each(|element| element.write_compact(HTTPBIND, &mut self.input));
         }
-        // An empty request counts as a whitespace keepalive. A hidden browser tab could not answer
-        // a ping in time.
-        if body.elements().next().is_none() {
-            self.input.push(b' ');
-        }
-        // A stanza without a namespace is treated as `jabber:client`. Escaping must not make it
-        // exceed the stream's size limit.
-        body.elements()
-            .for_each(|element| element.write_compact(HTTPBIND, &mut self.input));
+        // White space stands for the rest of the request, so that the stream's limits count it. An
+        // empty request is a keepalive, because a hidden browser tab could not answer a ping in time.
+        let end = start + request.bytes.saturating_sub(WRAPPER_BYTES).max(1);
+        self.input.resize(end.max(self.input.len()), b' ');
         if body.attribute("type") == Some("terminate") {
             self.input.extend(Piece::End.standalone().concat());
             self.stage = Stage::Closing;

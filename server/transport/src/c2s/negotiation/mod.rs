@@ -19,7 +19,7 @@ use meerkat_base::rate_limit::token_bucket::TokenBucket;
 use meerkat_base::task::Task;
 use meerkat_config::{ClientCertificates, TlsMode};
 use meerkat_net::local_origin::LocalOrigin;
-use meerkat_net::socket::{Socket, buffers};
+use meerkat_net::socket::{Received, Socket, buffers};
 use meerkat_router::hooks::RegistrationState;
 use meerkat_router::session::{ClientConnection, Session};
 use meerkat_telemetry::limit::LimitKind;
@@ -245,17 +245,17 @@ impl Negotiator {
                 Ok(read) => break (buffer, read),
                 // A silent connection must not hold a buffer.
                 Err(e) if e.kind() == ErrorKind::WouldBlock => drop(buffer),
-                Err(_) => break (buffer, 0),
+                Err(_) => break (buffer, Received::END),
             }
             if self.socket.readable().await.is_err() {
                 return self.negotiation.handle_eof();
             }
         };
-        if read == 0 {
+        if read == Received::END {
             return self.negotiation.handle_eof();
         }
-        self.received += read;
-        self.c2s.router.metrics().bytes_in(read);
+        self.received += read.wire;
+        self.c2s.router.metrics().bytes_in(read.data);
         if self.received > self.settings.config.limits.unauthenticated_bytes as usize {
             self.c2s
                 .router
@@ -265,7 +265,7 @@ impl Negotiator {
                 .with_text("too much data before authentication");
             return self.negotiation.handle_error(error);
         }
-        self.scanner.feed(&buffer[..read]);
+        self.scanner.feed(&buffer[..read.data]);
     }
 
     /// Performs the next action of the state machine.
