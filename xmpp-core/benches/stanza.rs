@@ -32,7 +32,7 @@ fn open_scanner() -> Scanner {
 }
 
 fn message() -> Stanza {
-    Stanza::read(MESSAGE.as_bytes()).expect("a valid stanza")
+    Stanza::read_trusted(MESSAGE.as_bytes()).expect("a valid stanza")
 }
 
 /// One stanza in one segment.

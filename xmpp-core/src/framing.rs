@@ -112,12 +112,14 @@ mod tests {
     fn elements_are_split_despite_markup_in_values() {
         let stanza = r#"<message id="'/>"><x xmlns='urn:x' a='/>"' b="'>">it's /> <y/><![CDATA[</x>]]></x></message>"#;
         let mut written = Vec::new();
-        Stanza::read(stanza.as_bytes()).unwrap().write(&mut written);
+        Stanza::read_trusted(stanza.as_bytes())
+            .unwrap()
+            .write(&mut written);
         written.extend(
             b"<presence/><r xmlns='urn:xmpp:sm:3'/><stream:error></stream:error></stream:stream>",
         );
         let read = pieces(&written).map(|piece| {
-            Element::parse(&piece.standalone().concat())
+            Element::parse_trusted(&piece.standalone().concat())
                 .unwrap()
                 .ns()
                 .to_owned()

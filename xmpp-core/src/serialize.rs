@@ -23,7 +23,7 @@ impl Serialize for Stanza {
 impl<'de> Deserialize<'de> for Stanza {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Stanza, D::Error> {
         let stanza = if deserializer.is_human_readable() {
-            Stanza::read(String::deserialize(deserializer)?.as_bytes()).ok()
+            Stanza::read_trusted(String::deserialize(deserializer)?.as_bytes()).ok()
         } else {
             Stanza::decode_internal(Bytes::deserialize(deserializer)?)
         };
@@ -39,7 +39,7 @@ impl Serialize for Element {
 
 impl<'de> Deserialize<'de> for Element {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Element, D::Error> {
-        Element::parse(String::deserialize(deserializer)?.as_bytes())
+        Element::parse_trusted(String::deserialize(deserializer)?.as_bytes())
             .map_err(|_| D::Error::custom("not an element"))
     }
 }

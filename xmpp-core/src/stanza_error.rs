@@ -416,7 +416,8 @@ mod tests {
 
     #[test]
     fn read_tolerantly() {
-        let read = |xml: &str| StanzaError::from_element(&Element::parse(xml.as_bytes()).unwrap());
+        let read =
+            |xml: &str| StanzaError::from_element(&Element::parse_trusted(xml.as_bytes()).unwrap());
         let nothing = read("<error/>").unwrap();
         assert_eq!(
             (nothing.condition, nothing.type_),

@@ -13,7 +13,7 @@ fn during_an_upgrade_new_addresses_are_read_from_storage_but_not_accepted() {
     let legacy = LegacyAddresses::enforce();
     for text in texts {
         assert!(Jid::parse(text).is_err(), "{text}");
-        let stored = Stanza::read(format!("<message from='{text}'/>").as_bytes()).unwrap();
+        let stored = Stanza::read_trusted(format!("<message from='{text}'/>").as_bytes()).unwrap();
         assert_eq!(stored.from, Some(Jid::parse_stored(text).unwrap()));
     }
     let room = Jid::parse("Café@example.net/Bob 😀").unwrap();

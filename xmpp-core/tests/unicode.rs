@@ -109,12 +109,15 @@ fn parts_that_precis_rejects_are_kept_and_can_be_read_again() {
         );
         assert_eq!(from.bare().is_strict(), from.is_full());
 
-        let stanza = Stanza::read(format!("<message from='{text}'/>").as_bytes()).unwrap();
+        let stanza = Stanza::read_trusted(format!("<message from='{text}'/>").as_bytes()).unwrap();
         let mut xml = Vec::new();
         let mut internal = Vec::new();
         stanza.write(&mut xml);
         stanza.encode_internal(&mut internal);
-        assert_eq!(Stanza::read(&xml).unwrap().from.as_ref(), Some(&from));
+        assert_eq!(
+            Stanza::read_trusted(&xml).unwrap().from.as_ref(),
+            Some(&from)
+        );
         assert_eq!(
             Stanza::decode_internal(internal.into()).unwrap().from,
             Some(from)

@@ -24,14 +24,14 @@ pub fn check_key(key: &str) -> Result<(), LossReason> {
 /// parser has checked.
 pub fn xml(element: &Element) -> Result<String, LossReason> {
     let xml = element.to_xml();
-    Element::parse(xml.as_bytes()).map_err(|error| LossReason::Xml(Box::new(error)))?;
+    Element::parse_trusted(xml.as_bytes()).map_err(|error| LossReason::Xml(Box::new(error)))?;
     Ok(xml)
 }
 
 pub fn stanza(element: &Element) -> Result<Stanza, LossReason> {
     let mut xml = Vec::with_capacity(1_024);
     element.write(ns::CLIENT, &mut xml);
-    Stanza::read(&xml).map_err(|error| LossReason::Xml(Box::new(error)))
+    Stanza::read_trusted(&xml).map_err(|error| LossReason::Xml(Box::new(error)))
 }
 
 pub fn message(element: &Element) -> Result<Stanza, LossReason> {

@@ -173,7 +173,7 @@ mod tests {
     const ITEMS: &str = "<query xmlns='http://jabber.org/protocol/disco#items'/>";
 
     fn features(answer: &str) -> Vec<String> {
-        let query = Element::parse(answer.as_bytes()).expect("well-formed");
+        let query = Element::parse_trusted(answer.as_bytes()).expect("well-formed");
         let features = query
             .elements()
             .filter(|element| element.name() == "feature");

@@ -142,9 +142,10 @@ pub async fn read_all(account: &AccountInfo, router: &Router) -> Result<Vec<Elem
     let mut elements = Vec::new();
     for (key, value) in router.store().items(account.number, COLLECTION).await? {
         // One key may hold several elements.
-        let all = Element::parse(&[b"<all>", &*value, b"</all>"].concat()).map_err(|_| {
-            StoreError::Corrupt(format!("failed to parse {key} of {}", account.jid))
-        })?;
+        let all =
+            Element::parse_trusted(&[b"<all>", &*value, b"</all>"].concat()).map_err(|_| {
+                StoreError::Corrupt(format!("failed to parse {key} of {}", account.jid))
+            })?;
         elements.extend(all.elements().cloned());
     }
     Ok(elements)
@@ -168,7 +169,7 @@ async fn read(owner: AccountNumber, query: &Element, router: &Router) -> IqResul
         return Ok(Some(Element::new("query", ns::PRIVATE).child(empty)));
     };
     let xml = [b"<query xmlns='jabber:iq:private'>", &*stored, b"</query>"].concat();
-    match Element::parse(&xml) {
+    match Element::parse_trusted(&xml) {
         Ok(query) => Ok(Some(query)),
         Err(error) => {
             tracing::error!(owner = owner.0, %key, ?error, "failed to parse a stored private XML element");

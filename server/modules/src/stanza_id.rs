@@ -86,7 +86,7 @@ mod tests {
             <origin-id xmlns='urn:xmpp:sid:0' id='6'/>\
             <stanza-id xmlns='urn:xmpp:sid:0' id='7' by='romeo@example.com'/></message>";
         let account = BareJid::parse("romeo@example.com").unwrap();
-        let mut stanza = Stanza::read(xml.as_bytes()).unwrap();
+        let mut stanza = Stanza::read_trusted(xml.as_bytes()).unwrap();
         remove_forged(&mut stanza, &account);
         let left = stanza
             .payload

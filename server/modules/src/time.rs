@@ -46,7 +46,7 @@ mod tests {
         let answer = juliet
             .send_iq("get", Some("example.com"), "<time xmlns='urn:xmpp:time'/>")
             .await;
-        let time = Element::parse(answer.as_bytes()).expect("well-formed");
+        let time = Element::parse_trusted(answer.as_bytes()).expect("well-formed");
         let text = |name| time.find(name, "urn:xmpp:time").map(Element::content);
         assert_eq!(text("tzo").as_deref(), Some("+00:00"));
         let utc = text("utc")

@@ -127,7 +127,7 @@ async fn read(account: &AccountInfo, router: &Router, absent: IqResult) -> IqRes
     let Some(stored) = stored.map_err(|error| stanza_error(&error))? else {
         return absent;
     };
-    match Element::parse(&stored) {
+    match Element::parse_trusted(&stored) {
         Ok(card) => Ok(Some(card)),
         Err(error) => {
             tracing::error!(jid = %account.jid, ?error, "failed to parse a stored vCard");

@@ -527,7 +527,7 @@ fn subscription_stanza(
     sent: Option<&[u8]>,
 ) -> Option<Stanza> {
     if let Some(sent) = sent {
-        return Stanza::read(sent)
+        return Stanza::read_trusted(sent)
             .inspect_err(
                 |error| tracing::error!(%from, %to, ?error, "failed to parse a stored subscription request"),
             )

@@ -261,7 +261,7 @@ impl Router {
     /// arrival time (XEP-0203), whose `from` is the domain (XEP-0160 section 3). Returns `None` if
     /// the message cannot be parsed.
     pub fn queued_stanza(&self, session: &Session, waiting: &StoredMessage) -> Option<Stanza> {
-        let stanza = match Stanza::read(&waiting.stanza) {
+        let stanza = match Stanza::read_trusted(&waiting.stanza) {
             Ok(stanza) => stanza,
             Err(error) => {
                 tracing::error!(jid = %session.jid, id = waiting.id.0, ?error, "failed to parse a saved message");
@@ -306,7 +306,7 @@ impl Router {
 
 /// Returns whether an offline message is the error for one of the account's own messages.
 pub fn is_stored_error(message: &StoredMessage) -> bool {
-    Stanza::read(&message.stanza).is_ok_and(|stanza| stanza.is_error())
+    Stanza::read_trusted(&message.stanza).is_ok_and(|stanza| stanza.is_error())
 }
 
 /// Adds a `<delay/>` from the domain, unless the stanza already has one from it

@@ -247,7 +247,7 @@ mod tests {
     fn any_content_prevents_a_delay() {
         let waits = |children: &str| {
             let xml = format!("<message to='juliet@a'>{children}</message>");
-            is_receipt_or_marker(&Stanza::read(xml.as_bytes()).expect("a stanza"))
+            is_receipt_or_marker(&Stanza::read_trusted(xml.as_bytes()).expect("a stanza"))
         };
         let receipt = "<received xmlns='urn:xmpp:receipts' id='1'/><store xmlns='urn:xmpp:hints'/>";
         assert!(waits(receipt));

@@ -42,7 +42,7 @@ pub fn as_stanza(element: &Element) -> Option<Stanza> {
         .find(|content| *content == element.ns())?;
     let mut xml = Vec::new();
     element.write(content, &mut xml);
-    Stanza::read(&xml).ok()
+    Stanza::read_trusted(&xml).ok()
 }
 
 /// Builds a `<forwarded/>` with a `<delay/>` for the stanza's arrival time.
@@ -52,5 +52,5 @@ pub fn with_delay(stanza: &Stanza, time: u64) -> Element {
     let delay = Element::new("delay", ns::DELAY).attr("stamp", date::format_utc(time));
     Element::new("forwarded", ns::FORWARD)
         .child(delay)
-        .children(Element::parse(&xml))
+        .children(Element::parse_trusted(&xml))
 }

@@ -174,7 +174,7 @@ mod tests {
     fn fingerprint(id: &str, children: &str) -> Option<u64> {
         let xml =
             format!("<message to='juliet@localhost' type='chat' id='{id}'>{children}</message>");
-        retry_fingerprint(&Stanza::read(xml.as_bytes()).expect("a stanza"))
+        retry_fingerprint(&Stanza::read_trusted(xml.as_bytes()).expect("a stanza"))
     }
 
     #[test]

@@ -88,7 +88,7 @@ mod tests {
                    <{action} xmlns="{0}" node="{node}" ><item/></{action}></pubsub></iq>"#,
                 ns::PUBSUB
             );
-            is_own_read_position(&Stanza::read(xml.as_bytes()).unwrap(), &sender)
+            is_own_read_position(&Stanza::read_trusted(xml.as_bytes()).unwrap(), &sender)
         };
         assert!(overlaps("", "publish", ns::DISPLAYED));
         assert!(overlaps("to='juliet@localhost'", "publish", ns::DISPLAYED));

@@ -58,7 +58,7 @@ impl StanzaIds {
         if !self.is_imported(message.id) {
             return None;
         }
-        StanzaIds::find(&Stanza::read(&message.stanza).ok()?, by)
+        StanzaIds::find(&Stanza::read_trusted(&message.stanza).ok()?, by)
     }
 
     /// Returns the ID in the stanza's last `<stanza-id/>` by this account or room.

@@ -133,7 +133,7 @@ mod tests {
 
     fn queued(type_: &str, payload: &str) -> bool {
         let xml = format!("<message type='{type_}'>{payload}</message>");
-        is_queued(&Stanza::read(xml.as_bytes()).expect("a message"))
+        is_queued(&Stanza::read_trusted(xml.as_bytes()).expect("a message"))
     }
 
     const STATE: &str = "<composing xmlns='http://jabber.org/protocol/chatstates'/>";
@@ -185,7 +185,7 @@ mod tests {
     fn messages_with_lasting_content_are_archived() {
         let archived = |type_: &str, payload: &str| {
             let xml = format!("<message type='{type_}'>{payload}</message>");
-            is_archived(&Stanza::read(xml.as_bytes()).expect("a message"))
+            is_archived(&Stanza::read_trusted(xml.as_bytes()).expect("a message"))
         };
         let kept = [
             "<body>x</body>",

@@ -34,7 +34,8 @@ pub fn jid_of(local: &str, domain: &str) -> Result<BareJid, RowError> {
 
 /// Parses an element. Servers store stanzas without `xmlns`, so the default is `jabber:client`.
 pub fn element(xml: &[u8]) -> Result<Element, RowError> {
-    Element::parse_with_default(xml, ns::CLIENT).map_err(|error| RowError::Xml(Box::new(error)))
+    Element::parse_trusted_with_default(xml, ns::CLIENT)
+        .map_err(|error| RowError::Xml(Box::new(error)))
 }
 
 fn invalid_jid(text: &str, cause: JidError) -> RowError {

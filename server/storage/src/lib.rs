@@ -129,7 +129,7 @@ pub struct StoredMessage {
     pub time: Millis,
     /// True if the message is in the owner's archive, false if it is only in the offline queue.
     pub archived: bool,
-    /// The serialized stanza, in the format of [`xmpp_core::Stanza::read`].
+    /// The serialized stanza, in the format of [`xmpp_core::Stanza::read_trusted`].
     pub stanza: Bytes,
 }
 

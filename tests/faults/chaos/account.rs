@@ -184,7 +184,7 @@ async fn archive_of(store: &dyn Store, name: &str) -> HashMap<u64, usize> {
         };
         filter.after = Some(last.id);
         for saved in &page {
-            let body = Stanza::read(&saved.stanza)
+            let body = Stanza::read_trusted(&saved.stanza)
                 .ok()
                 .and_then(|s| s.payload.text_of("body", ns::CLIENT));
             if let Some((number, _)) = body.and_then(|body| numbered(&body)) {

@@ -7,10 +7,10 @@ use meerkat_fuzz::oracle;
 use xmpp_core::Element;
 
 fuzz_target!(|document: &str| {
-    let ours = Element::parse(document.as_bytes());
+    let ours = Element::parse_trusted(document.as_bytes());
     if let Ok(element) = &ours {
         let written = element.to_xml();
-        let again = Element::parse(written.as_bytes()).expect("failed to parse our own output");
+        let again = Element::parse_trusted(written.as_bytes()).expect("failed to parse our own output");
         assert_eq!(again.to_xml(), written, "canonical bytes are stable");
         assert_eq!(
             oracle::read(&written),

@@ -15,7 +15,7 @@ fuzz_target!(|input: &[u8]| {
     let stanza = decompress(input, "romeo@example.com", "juliet@example.com");
     for element in terms.map(|term| term.element()).chain([stanza]).flatten() {
         let xml = element.to_xml();
-        let parsed = Element::parse(xml.as_bytes()).expect("well-formed XML");
+        let parsed = Element::parse_trusted(xml.as_bytes()).expect("well-formed XML");
         assert_eq!(parsed.to_xml(), xml, "an element must round-trip");
     }
 });

@@ -65,7 +65,7 @@ fn describe(frame: &Frame, limits: Limits) -> String {
     if let Frame::Stanza(stanza) = frame {
         assert!(stanza.payload.len_bytes() <= limits.canonical_bytes());
         let written = write(stanza);
-        let again = Stanza::read(&written).expect("failed to parse our own output");
+        let again = Stanza::read_trusted(&written).expect("failed to parse our own output");
         assert_eq!(write(&again), written, "canonical bytes are stable");
         for child in stanza.payload.children() {
             assert!(stanza.payload.has(child.name, child.ns));

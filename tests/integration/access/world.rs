@@ -195,7 +195,7 @@ impl World {
 
     /// Routes a stanza as if it had arrived on another server's stream.
     pub fn receive_from_remote(&self, node: usize, xml: &str) {
-        let stanza = Stanza::read(xml.as_bytes()).expect("a stanza");
+        let stanza = Stanza::read_trusted(xml.as_bytes()).expect("a stanza");
         let router = &self.server.nodes[node].router;
         RemoteInbound::new(Default::default(), None).submit(router, stanza, None);
     }

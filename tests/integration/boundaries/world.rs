@@ -255,7 +255,7 @@ impl<'a> World<'a> {
                 session.send(&stanza).await;
             }
             None => {
-                let stanza = Stanza::read(stanza.as_bytes()).expect("a stanza");
+                let stanza = Stanza::read_trusted(stanza.as_bytes()).expect("a stanza");
                 // A server sends subscriptions from the bare JID (RFC 6121 section 3.1.2).
                 let is_subscription = stanza
                     .type_

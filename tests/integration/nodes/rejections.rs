@@ -65,7 +65,7 @@ async fn receive_remote_error(servers: &Servers, id: &str) {
          <body>quoted</body><error type='cancel'><gone xmlns='urn:ietf:params:xml:ns:xmpp-stanzas'/></error>\
          </message>"
     );
-    let error = Stanza::read(xml.as_bytes()).expect("a stanza");
+    let error = Stanza::read_trusted(xml.as_bytes()).expect("a stanza");
     RemoteInbound::new(Arc::default(), None).submit(&servers.nodes[1].router, error, None);
     pause(100).await;
 }

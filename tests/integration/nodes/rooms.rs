@@ -177,7 +177,7 @@ async fn archive(servers: &Servers, room: &BareJid) -> Vec<String> {
     saved
         .iter()
         .map(|saved| {
-            Stanza::read(&saved.stanza)
+            Stanza::read_trusted(&saved.stanza)
                 .expect("a stanza")
                 .id
                 .expect("an id")

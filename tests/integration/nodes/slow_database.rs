@@ -244,7 +244,7 @@ struct Stored {
 
 async fn stored(servers: &Servers, owner: &BareJid) -> Stored {
     let id = |saved: &StoredMessage| {
-        let stanza = Stanza::read(&saved.stanza).expect("a stanza");
+        let stanza = Stanza::read_trusted(&saved.stanza).expect("a stanza");
         stanza.id.expect("an id").to_string()
     };
     let count = |messages: &[StoredMessage]| {

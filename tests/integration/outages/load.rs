@@ -194,7 +194,7 @@ async fn archived(live: &Live, owner: AccountNumber, faults: &mut Vec<String>) -
         .await;
     let mut numbers = BTreeSet::new();
     for saved in all.expect("the archive is read") {
-        let stanza = Stanza::read(&saved.stanza).expect("a stanza");
+        let stanza = Stanza::read_trusted(&saved.stanza).expect("a stanza");
         if let Some(number) = number(&stanza)
             && !numbers.insert(number)
         {

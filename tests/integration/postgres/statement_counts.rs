@@ -105,7 +105,7 @@ async fn reads_for_messages(
     for (index, session) in sessions[..MESSAGES].iter().enumerate() {
         let (from, to) = (&session.jid, to(index + 1));
         let xml = format!("<message from='{from}' to='{to}' type='chat'><body>hi</body></message>");
-        let stanza = Stanza::read(xml.as_bytes()).expect("a stanza");
+        let stanza = Stanza::read_trusted(xml.as_bytes()).expect("a stanza");
         router.submit(session, stanza).await;
     }
     eventually(async || match count(connection, SAVED).await - saved {

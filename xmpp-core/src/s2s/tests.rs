@@ -191,7 +191,7 @@ fn dialback_response_must_match_the_request() {
 fn stanza_must_match_both_domains_of_one_pair() {
     let pairs = [pair(), Pair::new("mantua.lit", "verona.lit").unwrap()];
     let find = |addresses: &str| {
-        let stanza = Stanza::read(format!("<message {addresses}/>").as_bytes()).unwrap();
+        let stanza = Stanza::read_trusted(format!("<message {addresses}/>").as_bytes()).unwrap();
         find_pair(pairs.iter(), &stanza).map_err(|error| error.condition)
     };
     assert_eq!(find("from='a@verona.lit/x' to='b@mantua.lit'"), Ok(1));

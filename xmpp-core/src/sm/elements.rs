@@ -134,7 +134,7 @@ mod tests {
     use super::*;
 
     fn element(xml: &str) -> Element {
-        Element::parse(xml.as_bytes()).expect("well-formed")
+        Element::parse_trusted(xml.as_bytes()).expect("well-formed")
     }
 
     fn text(write: impl FnOnce(&mut Vec<u8>)) -> String {

@@ -177,7 +177,7 @@ mod tests {
     #[test]
     fn stanza_round_trips_with_its_children() {
         for xml in STANZAS {
-            let stanza = Stanza::read(xml.as_bytes()).unwrap();
+            let stanza = Stanza::read_trusted(xml.as_bytes()).unwrap();
             let again = Stanza::decode_internal(encoded(&stanza)).unwrap();
             assert_eq!(written(&again), written(&stanza));
             assert_eq!((again.kind, again.type_), (stanza.kind, stanza.type_));
@@ -210,7 +210,7 @@ mod tests {
     #[test]
     fn corrupt_input_never_panics() {
         for xml in STANZAS {
-            let bytes = encoded(&Stanza::read(xml.as_bytes()).unwrap());
+            let bytes = encoded(&Stanza::read_trusted(xml.as_bytes()).unwrap());
             for index in 0..bytes.len() {
                 for value in [0, 1, 0x20, 0x7f, 0x80, 0xff] {
                     let mut wrong = bytes.to_vec();
@@ -230,7 +230,7 @@ mod tests {
 
     #[test]
     fn invalid_child_offsets_are_rejected() {
-        let stanza = Stanza::read(b"<message><a/><b xmlns='urn:b'/></message>").unwrap();
+        let stanza = Stanza::read_trusted(b"<message><a/><b xmlns='urn:b'/></message>").unwrap();
         let bytes = encoded(&stanza);
         let first = 2 + 4;
         for (at, number) in [

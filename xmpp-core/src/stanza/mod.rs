@@ -253,7 +253,7 @@ impl Stanza {
     /// `xmlns='jabber:client'`. The configured limits do not apply, so other input needs
     /// [`Stanza::read_input`]. Names that would break a recipient's parser are repaired; any other
     /// stanza that would get a stanza error on a stream fails here.
-    pub fn read(xml: &[u8]) -> Result<Stanza, StreamError> {
+    pub fn read_trusted(xml: &[u8]) -> Result<Stanza, StreamError> {
         crate::xml::read_stanza(xml)
     }
 
@@ -344,7 +344,7 @@ mod tests {
     }
 
     fn read(xml: &str) -> Stanza {
-        Stanza::read(xml.as_bytes()).unwrap()
+        Stanza::read_trusted(xml.as_bytes()).unwrap()
     }
 
     #[test]
@@ -458,8 +458,8 @@ mod tests {
             "<message/><!-- -->",
             "\u{feff}<message/>",
         ] {
-            assert!(Stanza::read(xml.as_bytes()).is_err(), "{xml}");
+            assert!(Stanza::read_trusted(xml.as_bytes()).is_err(), "{xml}");
         }
-        assert!(Stanza::read(b"<message><body>\xff</body></message>").is_err());
+        assert!(Stanza::read_trusted(b"<message><body>\xff</body></message>").is_err());
     }
 }

@@ -409,7 +409,7 @@ mod tests {
     use crate::stanza::Stanza;
 
     fn payload(children: &str) -> Payload {
-        Stanza::read(format!("<message>{children}</message>").as_bytes())
+        Stanza::read_trusted(format!("<message>{children}</message>").as_bytes())
             .unwrap()
             .payload
     }

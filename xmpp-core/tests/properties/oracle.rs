@@ -55,7 +55,7 @@ proptest! {
         let original = format!("<message xmlns:p='urn:p' xmlns:q='urn:q' xmlns:x='urn:x'>{content}</message>");
         let Some(stanza) = read(&original) else {
             let expected = oracle(&format!("{HEADER}{original}</stream:stream>"));
-            let is_repairable = Stanza::read(original.as_bytes()).is_ok()
+            let is_repairable = Stanza::read_trusted(original.as_bytes()).is_ok()
                 && Stanza::read_input(original.as_bytes(), Limits::default()).is_err();
             prop_assert!(expected.is_none() || declares_twice(&original) || is_repairable, "{original:?}");
             return Ok(());
@@ -67,7 +67,7 @@ proptest! {
             let expected = oracle(&format!("{HEADER}{original}</stream:stream>"));
             prop_assert_eq!(&expected, &oracle(&format!("{header}{canonical}</stream:stream>")), "{:?}", original);
         }
-        let again = Stanza::read(canonical.as_bytes()).expect("what was written is read");
+        let again = Stanza::read_trusted(canonical.as_bytes()).expect("what was written is read");
         prop_assert_eq!(&again.payload, &stanza.payload);
         let elements: Vec<Element> = again.payload.children().map(|child| child.element()).collect();
         for (element, child) in elements.iter().zip(again.payload.children()) {
@@ -84,7 +84,7 @@ fn with_line_feeds(document: &str) -> String {
 
 fn compare(document: &str) -> Result<(), TestCaseError> {
     let document = &with_line_feeds(document);
-    let ours = Element::parse(document.as_bytes());
+    let ours = Element::parse_trusted(document.as_bytes());
     let theirs = oracle(document);
     match (ours, theirs) {
         (Ok(_), Some(_))

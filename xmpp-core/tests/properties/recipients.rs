@@ -148,7 +148,10 @@ fn repair_keeps_the_content() {
     let repaired =
         "<message><body>a xmlns='}'</body><x xmlns='invalid-namespace:a%7D' y='2'>b</x></message>";
     assert_eq!(written(&read(xml)), repaired);
-    assert_eq!(Element::parse(xml.as_bytes()).unwrap().to_xml(), repaired);
+    assert_eq!(
+        Element::parse_trusted(xml.as_bytes()).unwrap().to_xml(),
+        repaired
+    );
 }
 
 #[test]
@@ -202,7 +205,7 @@ fn compact_form_has_the_same_text() {
     let mut compact = Vec::new();
     element.write_compact("", &mut compact);
     assert!(compact.len() < text.len() + 60);
-    assert_eq!(Element::parse(&compact), Ok(element));
+    assert_eq!(Element::parse_trusted(&compact), Ok(element));
 }
 
 fn child(tape: &mut Tape) -> String {
@@ -281,7 +284,7 @@ fn from_older_node(stanza: &Stanza) -> Stanza {
 }
 
 fn read(xml: &str) -> Stanza {
-    Stanza::read(xml.as_bytes()).unwrap()
+    Stanza::read_trusted(xml.as_bytes()).unwrap()
 }
 
 fn written(stanza: &Stanza) -> String {

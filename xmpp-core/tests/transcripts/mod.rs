@@ -193,12 +193,12 @@ fn attributes(header: &StreamHeader) -> String {
 /// Serializes a stanza, and checks that its canonical bytes round-trip with and without `xmlns`.
 fn written(stanza: &Stanza) -> String {
     let xml = xml(stanza);
-    let again = Stanza::read(xml.as_bytes()).expect("what was written is read");
+    let again = Stanza::read_trusted(xml.as_bytes()).expect("what was written is read");
     assert_eq!(self::xml(&again), xml, "canonical bytes are stable");
     let mut stored = Vec::new();
     stanza.write_in("jabber:client", &mut stored);
     assert_eq!(
-        self::xml(&Stanza::read(&stored).expect("what was stored is read")),
+        self::xml(&Stanza::read_trusted(&stored).expect("what was stored is read")),
         xml
     );
     let children: Vec<_> = stanza

@@ -142,7 +142,7 @@ fn text(stanza: &[u8], owners: &[i64]) -> Option<String> {
     if owners.is_empty() {
         return None;
     }
-    let stanza = Stanza::read(stanza).ok()?;
+    let stanza = Stanza::read_trusted(stanza).ok()?;
     let bodies = stanza
         .payload
         .children()

@@ -85,7 +85,7 @@ impl Postgres {
             last = end;
             for (id, time, stanza, is_alone, has_entry) in slice {
                 verified.messages += 1;
-                verified.unreadable += u64::from(Stanza::read(&stanza).is_err());
+                verified.unreadable += u64::from(Stanza::read_trusted(&stanza).is_err());
                 verified.out_of_order +=
                     u64::from(time.saturating_add(MAX_TIME_SKEW as i64) < latest);
                 latest = latest.max(time);

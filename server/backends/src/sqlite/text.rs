@@ -121,7 +121,7 @@ fn owned(owners: &Owners) -> Option<String> {
 
 /// Returns the text of all bodies (one per language).
 fn body(stanza: &[u8]) -> Option<String> {
-    let stanza = Stanza::read(stanza).ok()?;
+    let stanza = Stanza::read_trusted(stanza).ok()?;
     let bodies = stanza
         .payload
         .children()

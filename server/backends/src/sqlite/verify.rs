@@ -95,7 +95,8 @@ impl Sqlite {
                 continue;
             }
             verified.messages += 1;
-            let is_read = owners.is_some() && time.is_some() && Stanza::read(&stanza).is_ok();
+            let is_read =
+                owners.is_some() && time.is_some() && Stanza::read_trusted(&stanza).is_ok();
             verified.unreadable += u64::from(!is_read);
             verified.without_entry += u64::from(id <= indexed && !needed.contains(&(id as u64)));
             for owner in owners.iter().flatten().filter(|_| id > counted_below) {

@@ -121,9 +121,9 @@ fn add_to_light_room(
         messages.push(message);
         return Ok(());
     }
-    let last = messages
-        .first_mut()
-        .filter(|first| Stanza::read(&first.stanza).is_ok_and(|first| is_from_member(&first)));
+    let last = messages.first_mut().filter(|first| {
+        Stanza::read_trusted(&first.stanza).is_ok_and(|first| is_from_member(&first))
+    });
     match last {
         Some(last) if last.time < time => *last = message,
         Some(_) => {}

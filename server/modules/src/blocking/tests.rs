@@ -316,7 +316,7 @@ async fn own_account_and_server_are_never_blocked() {
         "<message from='example.com' to='romeo@example.com/orchard'><body>x</body></message>";
     server
         .router
-        .send(xmpp_core::Stanza::read(greeting.as_bytes()).expect("a message"))
+        .send(xmpp_core::Stanza::read_trusted(greeting.as_bytes()).expect("a message"))
         .await;
     assert_eq!(orchard.received().await.len(), 1);
 }

@@ -461,7 +461,7 @@ impl CapsResolver {
         let stored = stored.inspect_err(
             |error| tracing::debug!(%error, "failed to load stored capabilities; querying the client"),
         );
-        let info = announced.verify(&Element::parse(&stored.ok()??).ok()?)?;
+        let info = announced.verify(&Element::parse_trusted(&stored.ok()??).ok()?)?;
         self.capabilities
             .insert_verified(&announced.key, info.clone());
         Some(info)

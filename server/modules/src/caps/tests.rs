@@ -22,7 +22,7 @@ fn caps(server: &TestServer) -> Arc<Caps> {
 }
 
 async fn announce(caps: &Caps, client: &Client, server: &TestServer, xml: &str) {
-    let stanza = Stanza::read(xml.as_bytes())
+    let stanza = Stanza::read_trusted(xml.as_bytes())
         .expect("a stanza")
         .with_from(client.session.jid.clone());
     let announced = Announcement::read(&stanza, &client.session).expect("capabilities");
@@ -162,7 +162,7 @@ async fn concurrent_queries_are_limited() {
     let caps = caps(&server);
     server.account("romeo@example.com").await;
     let mut romeo = server.bind("romeo@example.com/orchard").await;
-    let stanza = Stanza::read(PRESENCE.as_bytes()).expect("a stanza");
+    let stanza = Stanza::read_trusted(PRESENCE.as_bytes()).expect("a stanza");
     let announced = Announcement::read(&stanza, &romeo.session).expect("capabilities");
     assert_eq!(
         caps.resolver
@@ -196,7 +196,7 @@ async fn unverifiable_announcements_are_ignored() {
         PRESENCE.replace("ver='QgayPKawpkPSDYmwT/WM94uAlu0='", &long),
         "<presence/>".to_owned(),
     ] {
-        let stanza = Stanza::read(presence.as_bytes()).expect("a stanza");
+        let stanza = Stanza::read_trusted(presence.as_bytes()).expect("a stanza");
         assert!(
             Announcement::read(&stanza, &romeo.session).is_none(),
             "{presence}"
@@ -248,7 +248,7 @@ async fn server_hash_matches_its_disco_info() {
         let node = format!("{NODE}#{announced}");
         let query = format!("<query xmlns='http://jabber.org/protocol/disco#info' node='{node}'/>");
         let info = romeo.send_iq("get", Some("example.com"), &query).await;
-        let info = Element::parse(info.as_bytes()).expect("well-formed");
+        let info = Element::parse_trusted(info.as_bytes()).expect("well-formed");
         assert_eq!(info.attribute("node"), Some(node.as_str()));
         assert_eq!(ver(Hash::Sha1, &info).as_deref(), Ok(announced.as_str()));
         assert_eq!(info.find("x", ns::DATA_FORMS).is_some(), abuse.is_some());

@@ -156,7 +156,7 @@ mod tests {
 
     fn parse(inside: &str) -> Element {
         let xml = format!("<query xmlns='http://jabber.org/protocol/disco#info'>{inside}</query>");
-        Element::parse(xml.as_bytes()).expect("well-formed")
+        Element::parse_trusted(xml.as_bytes()).expect("well-formed")
     }
 
     const FEATURES: &str = "<feature var='http://jabber.org/protocol/muc'/>\

@@ -60,7 +60,7 @@ mod tests {
 
     fn eligible(type_: &str, payload: &str) -> bool {
         let xml = format!("<message type='{type_}'>{payload}</message>");
-        is_eligible(&Stanza::read(xml.as_bytes()).unwrap(), || false)
+        is_eligible(&Stanza::read_trusted(xml.as_bytes()).unwrap(), || false)
     }
 
     #[test]
@@ -96,7 +96,7 @@ mod tests {
     fn error_is_eligible_if_original_was_copied() {
         let xml =
             b"<message type='error'><body>x</body><private xmlns='urn:xmpp:carbons:2'/></message>";
-        let error = Stanza::read(xml).unwrap();
+        let error = Stanza::read_trusted(xml).unwrap();
         assert!(is_eligible(&error, || true));
         assert!(!is_eligible(&error, || false));
     }
@@ -107,7 +107,7 @@ mod tests {
             let xml = format!(
                 "<message from='{from}'><x xmlns='http://jabber.org/protocol/muc#user'>{x}</x></message>"
             );
-            is_room_private(&Stanza::read(xml.as_bytes()).unwrap())
+            is_room_private(&Stanza::read_trusted(xml.as_bytes()).unwrap())
         };
         assert!(message("room@example.com/nick", ""));
         assert!(!message("room@example.com", "<invite from='a@b'/>"));

@@ -45,7 +45,7 @@ async fn begin() -> (TestServer, Client, Arc<Route>) {
 fn arrive(server: &TestServer, xml: &str) {
     RemoteInbound::new(Arc::default(), None).submit(
         &server.router,
-        Stanza::read(xml.as_bytes()).unwrap(),
+        Stanza::read_trusted(xml.as_bytes()).unwrap(),
         None,
     );
 }

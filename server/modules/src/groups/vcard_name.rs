@@ -21,7 +21,10 @@ pub async fn compare(
     let expected = store.item(owner, COLLECTION, KEY).await?;
     let empty = || Ok(Element::new("vCard", ns::VCARD));
     // Reading the vCard reports one that is corrupt.
-    let Ok(mut card) = expected.as_deref().map_or_else(empty, Element::parse) else {
+    let Ok(mut card) = expected
+        .as_deref()
+        .map_or_else(empty, Element::parse_trusted)
+    else {
         return Ok(None);
     };
     let present = card.find("FN", ns::VCARD).map(Element::content);

@@ -58,7 +58,7 @@ impl DisplayedMarks {
             .await?
             .into_iter()
             .filter_map(|item| {
-                let displayed = Element::parse(&item.payload).ok()?;
+                let displayed = Element::parse_trusted(&item.payload).ok()?;
                 let id = stanza_id_in(&displayed)?.to_owned();
                 Some((item.id, (id, item.published)))
             });

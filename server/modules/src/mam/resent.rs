@@ -93,7 +93,7 @@ async fn read(owner: Owner, since: Millis, router: &Router) -> Result<Latest, St
             .archived(owner.account, &filter, PageEnd::Newest, PAGE)
             .await?;
         for saved in page.iter().rev() {
-            if let Some(fingerprint) = Stanza::read(&saved.stanza)
+            if let Some(fingerprint) = Stanza::read_trusted(&saved.stanza)
                 .ok()
                 .map(|it| {
                     if is_tombstone(&it) {

@@ -156,7 +156,7 @@ impl Recent {
 
 impl Sent {
     fn of(message: &StoredMessage) -> Sent {
-        let stanza = Stanza::read(&message.stanza).ok();
+        let stanza = Stanza::read_trusted(&message.stanza).ok();
         let is_removed = stanza.as_ref().is_some_and(is_tombstone);
         let stanza = stanza.map(|it| if is_removed { without_content(&it) } else { it });
         Sent {

@@ -138,7 +138,7 @@ impl Message {
 
     /// Restores an archived message to the form in which it was sent.
     pub fn read(saved: &StoredMessage, room: AccountNumber, router: &Router) -> Option<Message> {
-        let mut stanza = Stanza::read(&saved.stanza).ok()?;
+        let mut stanza = Stanza::read_trusted(&saved.stanza).ok()?;
         let sender = sender_in_room(&stanza)?;
         let request = stanza.payload.attribute_of("request", STORED, "id")?;
         let (node, number) = request.split_once('-')?;

@@ -126,7 +126,7 @@ pub async fn administered_by(
 
 /// Returns a message of a room's archive as a MAM query does. A moderator `sees_real_jids`.
 pub fn read_archived(saved: &StoredMessage, sees_real_jids: bool) -> Result<Stanza, StreamError> {
-    let mut stanza = Stanza::read(&saved.stanza)?;
+    let mut stanza = Stanza::read_trusted(&saved.stanza)?;
     log::strip(&mut stanza, sees_real_jids);
     Ok(stanza)
 }

@@ -406,7 +406,7 @@ impl<'a> NodeCursor<'a> {
 }
 
 pub(super) fn payload_of(item: &PubsubItem) -> Option<Element> {
-    Element::parse(&item.payload).ok()
+    Element::parse_trusted(&item.payload).ok()
 }
 
 pub(super) fn affiliate(jid: &BareJid, affiliation: Affiliation) -> Entity {

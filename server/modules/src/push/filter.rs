@@ -281,7 +281,7 @@ impl Filter<'_> {
             .find_items(filter)
             .await?
             .first()
-            .and_then(|item| Element::parse(&item.payload).ok()))
+            .and_then(|item| Element::parse_trusted(&item.payload).ok()))
     }
 }
 

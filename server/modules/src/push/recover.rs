@@ -251,7 +251,7 @@ impl Push {
                     .filter(|saved| saved.time <= until && saved.time + RECENT > router.now());
                 let all = recent.filter_map(|saved| {
                     Notification::of(
-                        &Stanza::read(&saved.stanza).ok()?,
+                        &Stanza::read_trusted(&saved.stanza).ok()?,
                         Some(saved.id),
                         saved.time,
                     )

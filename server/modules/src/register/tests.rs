@@ -25,7 +25,7 @@ fn wanted(username: &str, password: &str) -> String {
 
 /// Sends a stanza before authentication, and returns the reply.
 async fn early(server: &TestServer, from: &str, xml: &str) -> Option<String> {
-    let stanza = Stanza::read(xml.as_bytes()).expect("a stanza");
+    let stanza = Stanza::read_trusted(xml.as_bytes()).expect("a stanza");
     let address = from.parse().expect("an address");
     let reply = server
         .router
@@ -39,7 +39,7 @@ async fn early(server: &TestServer, from: &str, xml: &str) -> Option<String> {
 async fn set(server: &TestServer, from: &str, query: &str) -> String {
     let iq = format!("<iq type='set' id='r' to='example.com'>{query}</iq>");
     let reply = early(server, from, &iq).await.expect("an answer");
-    let reply = Stanza::read(reply.as_bytes()).expect("a stanza");
+    let reply = Stanza::read_trusted(reply.as_bytes()).expect("a stanza");
     assert_eq!(reply.id.as_deref(), Some("r"));
     reply
         .error()

@@ -199,7 +199,9 @@ async fn has_archived_message(
             .store()
             .archived(account, &filter, PageEnd::Newest, size);
         let page = page.await?;
-        let mut stanzas = page.iter().filter_map(|it| Stanza::read(&it.stanza).ok());
+        let mut stanzas = page
+            .iter()
+            .filter_map(|it| Stanza::read_trusted(&it.stanza).ok());
         if stanzas.any(|stanza| is_written_by_user(&stanza)) {
             return Ok(true);
         }

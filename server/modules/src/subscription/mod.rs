@@ -232,7 +232,7 @@ async fn deliver_pending_requests(session: &Arc<Session>, spam: &SpamLists, rout
         if standing.is_hard() || (standing.is_listed() && !is_contact) {
             continue;
         }
-        match Stanza::read(&request) {
+        match Stanza::read_trusted(&request) {
             Ok(stanza) => {
                 let delivery = Arc::new(Delivery::new(stanza, router.now()));
                 if session.put_waiting(delivery).await == PutResult::Gone {

@@ -309,7 +309,7 @@ pub struct Client {
 impl Client {
     /// Submits a stanza as the client's connection would, with its JID as `from`.
     pub async fn send(&self, xml: &str) -> Handled {
-        let mut stanza = Stanza::read(xml.as_bytes()).expect(xml);
+        let mut stanza = Stanza::read_trusted(xml.as_bytes()).expect(xml);
         stanza.from = Some(self.session.jid.clone());
         let handled = self.router.submit(&self.session, stanza).await;
         if handled == Handled::Now {

@@ -41,7 +41,11 @@ async fn with_recorder() -> (TestServer, Arc<IdRecorder>) {
 }
 
 fn arrive(inbound: &Arc<RemoteInbound>, server: &TestServer, xml: &str) {
-    inbound.submit(&server.router, Stanza::read(xml.as_bytes()).unwrap(), None);
+    inbound.submit(
+        &server.router,
+        Stanza::read_trusted(xml.as_bytes()).unwrap(),
+        None,
+    );
 }
 
 #[tokio::test(start_paused = true)]

@@ -166,7 +166,7 @@ async fn the_operator_waits_for_the_save() {
         server.account("romeo@example.com").await;
         let xml =
             format!("<message from='{from}' to='juliet@example.com'><body>x</body></message>");
-        let message = Stanza::read(xml.as_bytes()).unwrap();
+        let message = Stanza::read_trusted(xml.as_bytes()).unwrap();
         server.store.delay(Duration::from_secs(3));
         assert_eq!(
             server.router.submit_as_operator(message.clone()).await,

@@ -18,7 +18,7 @@ async fn slot_has_unguessable_put_and_get_urls() {
         let slot = juliet
             .send_iq("get", SERVICE, &request("très cool.jpg", 23456))
             .await;
-        let slot = Element::parse(slot.as_bytes()).expect("a slot");
+        let slot = Element::parse_trusted(slot.as_bytes()).expect("a slot");
         let url = |name| {
             let element = slot.find(name, "urn:xmpp:http:upload:0").expect(name);
             element.attribute("url").expect("a URL").to_owned()

@@ -42,7 +42,7 @@ impl Preferences {
 
     /// Parses stored preferences. Unreadable data yields the defaults, which loses nothing.
     pub fn read(stored: &[u8]) -> Preferences {
-        let prefs = Element::parse(stored)
+        let prefs = Element::parse_trusted(stored)
             .ok()
             .and_then(|prefs| Preferences::parse(&prefs, usize::MAX).ok());
         prefs.unwrap_or_default()
@@ -128,7 +128,8 @@ mod tests {
 
     fn preferences(xml: &str) -> Preferences {
         let xml = format!("<prefs xmlns='urn:xmpp:mam:2' {xml}</prefs>");
-        Preferences::parse(&Element::parse(xml.as_bytes()).expect("XML"), 10).expect("preferences")
+        Preferences::parse(&Element::parse_trusted(xml.as_bytes()).expect("XML"), 10)
+            .expect("preferences")
     }
 
     fn archives(preferences: &Preferences, peer: &str) -> bool {
@@ -166,7 +167,7 @@ mod tests {
             "default='always'><never><jid>@</jid></never></prefs>",
         ] {
             let xml = format!("<prefs xmlns='urn:xmpp:mam:2' {xml}");
-            let prefs = Element::parse(xml.as_bytes()).expect("XML");
+            let prefs = Element::parse_trusted(xml.as_bytes()).expect("XML");
             assert!(Preferences::parse(&prefs, 10).is_err(), "{xml}");
         }
         let many =

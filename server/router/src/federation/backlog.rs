@@ -244,7 +244,7 @@ fn should_bounce(stanza: &Stanza) -> bool {
 }
 
 fn read(saved: &StoredMessage) -> Option<Stanza> {
-    let stanza = Stanza::read(&saved.stanza);
+    let stanza = Stanza::read_trusted(&saved.stanza);
     stanza
         .inspect_err(|error| {
             tracing::error!(id = saved.id.0, ?error, "failed to parse a saved message")

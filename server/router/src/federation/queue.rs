@@ -382,7 +382,10 @@ mod tests {
         );
         let mut put = |xml: &str| {
             queue.put(
-                &Arc::new(Delivery::new(Stanza::read(xml.as_bytes()).unwrap(), 0)),
+                &Arc::new(Delivery::new(
+                    Stanza::read_trusted(xml.as_bytes()).unwrap(),
+                    0,
+                )),
                 true,
             )
         };

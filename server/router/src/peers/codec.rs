@@ -221,7 +221,7 @@ impl PeerMessage {
                 let mut iq = b"<iq type='set' id='push'>".to_vec();
                 iq.extend_from_slice(&reader.bytes()?);
                 iq.extend_from_slice(b"</iq>");
-                let payload = Stanza::read(&iq).map_err(|_| Malformed)?.payload;
+                let payload = Stanza::read_trusted(&iq).map_err(|_| Malformed)?.payload;
                 PeerMessage::Push {
                     owner,
                     step,

@@ -114,8 +114,10 @@ fn invalidation_audit_encoding_is_stable() {
 /// Returns at least one message of each kind.
 fn peer_messages() -> [PeerMessage; 34] {
     let stanza = || {
-        Stanza::read(b"<message to='a@b/c' from='d@e/f' type='chat'><body>hi</body></message>")
-            .unwrap()
+        Stanza::read_trusted(
+            b"<message to='a@b/c' from='d@e/f' type='chat'><body>hi</body></message>",
+        )
+        .unwrap()
     };
     let session = SessionId {
         node: NodeId(3),

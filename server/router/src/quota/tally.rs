@@ -76,7 +76,7 @@ impl QueueTallies {
         for _ in 0..PAGES {
             let page = store.waiting(owner, tally.through, PAGE).await?;
             for saved in &page {
-                let class = match Stanza::read(&saved.stanza) {
+                let class = match Stanza::read_trusted(&saved.stanza) {
                     Ok(stanza) if stanza.is_error() => MessageClass::Error,
                     Ok(stanza) => (self.classify)(&stanza),
                     Err(_) => MessageClass::Signal,

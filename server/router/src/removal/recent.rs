@@ -76,7 +76,7 @@ impl RecentRemovals {
 
     /// Returns the `<retracted/>` of a message that was removed at this time or later.
     pub(super) fn find(&self, key: &Key, since: Millis) -> Option<Element> {
-        let retracted = Element::parse(self.get(key, since)?.as_bytes());
+        let retracted = Element::parse_trusted(self.get(key, since)?.as_bytes());
         Some(retracted.unwrap_or_else(|_| Element::new("retracted", ns::RETRACTION)))
     }
 

@@ -91,7 +91,7 @@ pub(super) fn replace(
     tombstone.write_in(ns::CLIENT, &mut xml);
     forwarding.remove("message", ns::CLIENT);
     wrapper.remove("forwarded", ns::FORWARD);
-    let wrapper = wrapper.child(forwarding.children(Element::parse(&xml)));
+    let wrapper = wrapper.child(forwarding.children(Element::parse_trusted(&xml)));
     let mut payload = Payload::from_element(&wrapper);
     for child in outer.payload.children().skip(1) {
         payload.push_raw(child.raw());

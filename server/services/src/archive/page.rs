@@ -213,7 +213,7 @@ async fn read(
             }
             found.last = Some(message.clone());
             let parsed = newest.map_or_else(
-                || Stanza::read(&message.stanza),
+                || Stanza::read_trusted(&message.stanza),
                 |page| page.parse(&message),
             );
             let stanza = match parsed {

@@ -248,11 +248,12 @@ impl SharedPage {
     pub fn parse(&self, message: &StoredMessage) -> Result<Stanza, StreamError> {
         let at = (self.stored.messages).binary_search_by_key(&message.id, |it| it.id);
         let Some(parsed) = at.ok().and_then(|at| self.parsed.get(at)) else {
-            return Stanza::read(&message.stanza);
+            return Stanza::read_trusted(&message.stanza);
         };
         match parsed.get() {
             Some(stanza) => Ok(stanza.clone()),
-            None => Stanza::read(&message.stanza).inspect(|stanza| _ = parsed.set(stanza.clone())),
+            None => Stanza::read_trusted(&message.stanza)
+                .inspect(|stanza| _ = parsed.set(stanza.clone())),
         }
     }
 }

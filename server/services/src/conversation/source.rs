@@ -160,7 +160,7 @@ impl<'a> MessageSource<'a> {
 
     /// Returns `None` for a damaged stanza, and for one outside the selected chat or sender.
     pub fn parse(&self, saved: StoredMessage) -> Option<StoredEntry> {
-        let stanza = Stanza::read(&saved.stanza).ok()?;
+        let stanza = Stanza::read_trusted(&saved.stanza).ok()?;
         let from = stanza.from.clone().unwrap_or_else(|| self.owner.jid());
         let (author, sender) = if self.kind == SourceKind::Room {
             let sender = sender_in_room(&stanza)?;

@@ -267,7 +267,7 @@ mod tests {
     fn entries(stanzas: &[(&str, &str, &str)]) -> Vec<Entry> {
         let entry = |(position, (author, id, children)): (u64, &(&str, &str, &str))| {
             let xml = format!("<message id='{id}'>{children}</message>");
-            let stanza = Stanza::read(xml.as_bytes()).unwrap();
+            let stanza = Stanza::read_trusted(xml.as_bytes()).unwrap();
             let author = Author::account(&BareJid::parse(author).unwrap());
             Entry::of(MessageId(position), position, &stanza, author).unwrap()
         };
@@ -324,7 +324,10 @@ mod tests {
     fn key_transport_is_not_a_message() {
         let xml = "<message><encrypted xmlns='urn:xmpp:omemo:2'><header/></encrypted>\
             <encryption xmlns='urn:xmpp:eme:0' namespace='urn:xmpp:omemo:2'/></message>";
-        assert_eq!(EntryKind::of(&Stanza::read(xml.as_bytes()).unwrap()), None);
+        assert_eq!(
+            EntryKind::of(&Stanza::read_trusted(xml.as_bytes()).unwrap()),
+            None
+        );
     }
 
     #[test]

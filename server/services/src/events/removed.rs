@@ -63,7 +63,7 @@ impl RemovedMessages {
             return false;
         }
         let mut xml = Vec::new();
-        if let Ok(stanza) = Stanza::read(&message.stanza) {
+        if let Ok(stanza) = Stanza::read_trusted(&message.stanza) {
             let retracted = Element::new("retracted", ns::RETRACTION);
             tombstone::emptied(&stanza, &retracted).write(&mut xml);
         }

@@ -309,7 +309,7 @@ impl FileQuery<'_> {
 
 /// Returns true if the stanza's bodies contain all [`search_terms`] of `text`.
 fn body_matches(stanza: &[u8], text: &str) -> bool {
-    let Ok(stanza) = Stanza::read(stanza) else {
+    let Ok(stanza) = Stanza::read_trusted(stanza) else {
         return false;
     };
     let bodies = stanza

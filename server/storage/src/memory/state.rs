@@ -63,7 +63,7 @@ pub struct MessageRow {
 impl MessageRow {
     /// Returns true if the message's bodies contain all words of `text`.
     fn body_matches(&self, text: &str) -> bool {
-        let Ok(stanza) = xmpp_core::Stanza::read(&self.stanza) else {
+        let Ok(stanza) = xmpp_core::Stanza::read_trusted(&self.stanza) else {
             return false;
         };
         let bodies = stanza
@@ -400,7 +400,7 @@ impl State {
     pub fn verify(&self) -> ArchiveCheckReport {
         let owners = || self.messages.values().flat_map(|kept| &kept.owners);
         let waiting = || self.accounts.values().flat_map(|record| &record.waiting);
-        let readable = |kept: &&MessageRow| xmpp_core::Stanza::read(&kept.stanza).is_ok();
+        let readable = |kept: &&MessageRow| xmpp_core::Stanza::read_trusted(&kept.stanza).is_ok();
         ArchiveCheckReport {
             messages: self.messages.len() as u64,
             archived: owners().filter(|owner| owner.role.archived).count() as u64,

@@ -137,7 +137,7 @@ impl Nodes {
         cluster.open(jid, id).await.expect("binds");
         let willing = cluster.presence(jid, id, Presence::Willing).await;
         willing.expect("becomes available");
-        let stanza = Arc::new(Stanza::read(b"<presence/>").expect("a stanza"));
+        let stanza = Arc::new(Stanza::read_trusted(b"<presence/>").expect("a stanza"));
         session.set_presence(Some(OwnPresence {
             stanza,
             priority: 0,
@@ -163,7 +163,7 @@ impl Nodes {
 
     /// Sends a message that enters the cluster on this node.
     pub async fn send(&self, node: usize, to: &str) {
-        let stanza = Stanza::read(message(to).as_bytes()).expect("a stanza");
+        let stanza = Stanza::read_trusted(message(to).as_bytes()).expect("a stanza");
         let sent = self.nodes[node].router.submit_as_operator(stanza).await;
         sent.expect("saves");
     }

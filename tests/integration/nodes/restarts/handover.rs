@@ -243,7 +243,7 @@ async fn late_copy_of_a_backlog_message_is_dropped_after_a_transfer() {
     follow(&servers, 1, "juliet", &mut juliet, &id).await;
     juliet.all().await;
 
-    let stanza = Stanza::read(&first.stanza).expect("a stanza");
+    let stanza = Stanza::read_trusted(&first.stanza).expect("a stanza");
     let original = Arc::new(Delivery::saved(stanza.clone(), first.time, Some(first.id)));
     let (_, session) = session_of(&servers, "juliet").expect("a session");
     session.put(Arc::new(Delivery::copy(

@@ -229,8 +229,8 @@ impl Element {
     /// Parses one standalone element that this server has written, which may be surrounded by white
     /// space. The configured limits do not apply, so other input needs [`Element::parse_input`].
     /// Names that would break a recipient's parser are repaired.
-    pub fn parse(xml: &[u8]) -> Result<Element, StreamError> {
-        Element::parse_with_default(xml, "")
+    pub fn parse_trusted(xml: &[u8]) -> Result<Element, StreamError> {
+        Element::parse_trusted_with_default(xml, "")
     }
 
     /// Parses one standalone element from outside, with the checks of a stream that has these limits.
@@ -253,12 +253,15 @@ impl Element {
         }
     }
 
-    /// Like [`Element::parse`], but an element without `xmlns` is in the namespace `default_ns`.
-    pub fn parse_with_default(xml: &[u8], default_ns: &str) -> Result<Element, StreamError> {
+    /// Like [`Element::parse_trusted`], but an element without `xmlns` is in `default_ns`.
+    pub fn parse_trusted_with_default(
+        xml: &[u8],
+        default_ns: &str,
+    ) -> Result<Element, StreamError> {
         Element::parse_in(super::read::standalone_text(xml)?, default_ns)
     }
 
-    /// Like `parse`, with `parent_ns` as the default namespace.
+    /// Like `parse_trusted`, with `parent_ns` as the default namespace.
     pub(crate) fn parse_in(xml: &str, parent_ns: &str) -> Result<Element, StreamError> {
         Element::parse_within(xml, parent_ns, Limits::TRUSTED)
     }

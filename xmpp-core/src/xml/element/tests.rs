@@ -29,12 +29,12 @@ fn built_and_written() {
             .replacen(" xmlns='jabber:iq:roster'", "", 1)
             .as_bytes()
     );
-    assert_eq!(Element::parse(alone.as_bytes()), Ok(element));
+    assert_eq!(Element::parse_trusted(alone.as_bytes()), Ok(element));
 }
 
 #[test]
 fn read() {
-    let element = Element::parse(
+    let element = Element::parse_trusted(
         b"<a xmlns='urn:a' xmlns:p='urn:p' x='1' p:x='2' xml:lang='en'>one<b/>two<p:c>d</p:c></a>",
     )
     .unwrap();
@@ -68,7 +68,7 @@ fn read() {
 
 #[test]
 fn changed() {
-    let mut element = Element::parse(b"<a x='1' xml:lang='en'><b/>t<b/><c/></a>").unwrap();
+    let mut element = Element::parse_trusted(b"<a x='1' xml:lang='en'><b/>t<b/><c/></a>").unwrap();
     element.set_attribute("x", "2");
     element.set_attribute("xml:lang", "de");
     element.set_attribute("lang", "other");
@@ -94,8 +94,8 @@ fn invalid_xml_characters_are_replaced() {
 #[test]
 fn deep_trees() {
     let nested = |depth: usize| format!("{}{}", "<a>".repeat(depth), "</a>".repeat(depth));
-    assert!(Element::parse(nested(crate::xml::DEPTH_MAX).as_bytes()).is_ok());
-    assert!(Element::parse(nested(crate::xml::DEPTH_MAX + 1).as_bytes()).is_err());
+    assert!(Element::parse_trusted(nested(crate::xml::DEPTH_MAX).as_bytes()).is_ok());
+    assert!(Element::parse_trusted(nested(crate::xml::DEPTH_MAX + 1).as_bytes()).is_err());
 }
 
 #[test]
@@ -107,8 +107,8 @@ fn a_long_namespace_is_not_multiplied() {
             used.repeat(8_000)
         );
         assert!(Element::parse_input(xml.as_bytes(), Limits::default()).is_err());
-        assert!(Element::parse(xml.as_bytes()).is_err());
-        assert!(crate::Stanza::read(xml.as_bytes()).is_err());
+        assert!(Element::parse_trusted(xml.as_bytes()).is_err());
+        assert!(crate::Stanza::read_trusted(xml.as_bytes()).is_err());
         assert!(Element::parse_start_tag(xml.as_bytes()).is_ok());
     }
     let attributes: String = (0..90).map(|number| format!(" p:a{number}=''")).collect();
@@ -136,7 +136,7 @@ fn parse_accepts_exactly_one_element() {
         "<a/><!-- -->",
         "<?xml version='1.0'?><a/>",
     ] {
-        assert!(Element::parse(xml.as_bytes()).is_err(), "{xml}");
+        assert!(Element::parse_trusted(xml.as_bytes()).is_err(), "{xml}");
     }
-    assert!(Element::parse(b" <a/>\r\n").is_ok());
+    assert!(Element::parse_trusted(b" <a/>\r\n").is_ok());
 }

@@ -99,7 +99,9 @@ pub(in crate::commands) async fn read(
         let is_last = page.len() < wanted;
         if let Some(reader) = &reader {
             let is_blocked = |stanza| operator::is_blocked_by(reader, &stanza, sees_real_jids);
-            page.retain(|(saved, _)| !xmpp_core::Stanza::read(&saved.stanza).is_ok_and(is_blocked));
+            page.retain(|(saved, _)| {
+                !xmpp_core::Stanza::read_trusted(&saved.stanza).is_ok_and(is_blocked)
+            });
         }
         shown.splice(..0, page);
         if is_last || shown.len() == limit as usize {

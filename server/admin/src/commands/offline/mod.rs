@@ -106,7 +106,7 @@ async fn delete_old(admin: &Admin, arguments: DeleteOldMessages) -> Result<Strin
 
 /// Returns the time at which a message expires (XEP-0023 section 2).
 fn expiry(message: &StoredMessage) -> Option<Millis> {
-    let stanza = Stanza::read(&message.stanza).ok()?;
+    let stanza = Stanza::read_trusted(&message.stanza).ok()?;
     let element = stanza.payload.get("x", EXPIRE)?;
     let seconds: u64 = element.attribute("seconds")?.parse().ok()?;
     (seconds > 0).then(|| message.time.saturating_add(seconds.saturating_mul(1000)))

@@ -66,7 +66,7 @@ pub(super) async fn list(
         for message in batch {
             after = message.id;
             // A damaged message is listed too, because it counts towards the queue's limit.
-            let stanza = Stanza::read(&message.stanza).ok();
+            let stanza = Stanza::read_trusted(&message.stanza).ok();
             let entry = QueuedMessage {
                 position: message.id.0.to_string(),
                 timestamp: format_utc(message.time),

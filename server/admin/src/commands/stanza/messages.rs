@@ -153,7 +153,7 @@ pub(crate) async fn last(
                 break 'reading;
             }
             scanned += 1;
-            let Ok(stanza) = Stanza::read(&message.stanza) else {
+            let Ok(stanza) = Stanza::read_trusted(&message.stanza) else {
                 tracing::error!(%jid, id = message.id.0, "failed to parse an archived message");
                 continue;
             };

@@ -76,7 +76,7 @@ impl Conversations<'_> {
         let original_id = if original.id == shown.id {
             id_before_corrections(&stanza)
         } else {
-            let read = Stanza::read(&original.stanza).ok();
+            let read = Stanza::read_trusted(&original.stanza).ok();
             read.as_ref().and_then(id_before_corrections)
         };
         Ok(Some(LastMessage {
@@ -96,7 +96,7 @@ impl Conversations<'_> {
     ) -> Option<(Stanza, Jid)> {
         let own = &self.account.jid;
         if conversation.archive == self.account.number {
-            let stanza = Stanza::read(&saved.stanza).ok()?;
+            let stanza = Stanza::read_trusted(&saved.stanza).ok()?;
             let sender = stanza.from.as_ref().map_or_else(|| own.jid(), Jid::to_bare);
             return Some((stanza, sender));
         }

@@ -23,7 +23,7 @@ impl Conversations<'_> {
     /// Converts an entry of the account's own archive into the peer's JID and an event.
     pub(super) fn chat_event(&self, saved: &StoredMessage) -> Option<(BareJid, Event)> {
         // Skip private MUC messages: an occupant JID does not identify a conversation.
-        let stanza = Stanza::read(&saved.stanza)
+        let stanza = Stanza::read_trusted(&saved.stanza)
             .ok()
             .filter(|stanza| !stanza.payload.has_ns(ns::MUC_USER))?;
         let or_own = |jid: &Option<Jid>| {

@@ -28,7 +28,7 @@ impl Room {
             .await
             .map_err(store_unavailable)?;
         Ok(stored
-            .and_then(|card| Element::parse(&card).ok())
+            .and_then(|card| Element::parse_trusted(&card).ok())
             .unwrap_or_else(|| Element::new(KEY, ns::VCARD)))
     }
 

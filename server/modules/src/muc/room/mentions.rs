@@ -200,7 +200,7 @@ impl Room {
     }
 
     fn is_forwarded_copy(&self, saved: &StoredMessage, message: &Message) -> bool {
-        let notice = Stanza::read(&saved.stanza)
+        let notice = Stanza::read_trusted(&saved.stanza)
             .ok()
             .filter(|notice| notice.from == Some(self.jid.jid()));
         let copy =

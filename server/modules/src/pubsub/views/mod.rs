@@ -122,7 +122,7 @@ impl Request {
     }
 
     fn parse_legacy(&self, key: &str, value: &[u8]) -> Result<Option<(Element, bool)>, StoreError> {
-        let all = Element::parse(&[b"<all>", value, b"</all>"].concat());
+        let all = Element::parse_trusted(&[b"<all>", value, b"</all>"].concat());
         let all = all.map_err(|_| {
             StoreError::Corrupt(format!("failed to parse {key} of {}", self.service))
         })?;

@@ -10,7 +10,8 @@ fn read(inner: &str) -> Result<Query, StanzaError> {
         jid: BareJid::parse("juliet@localhost").expect("valid JID"),
         room: None,
     };
-    let query = Element::parse(format!("<query xmlns='urn:xmpp:mam:2'>{inner}</query>").as_bytes());
+    let query =
+        Element::parse_trusted(format!("<query xmlns='urn:xmpp:mam:2'>{inner}</query>").as_bytes());
     QueryParser {
         source: &source,
         ids: &ids(),

@@ -137,7 +137,7 @@ impl EventFormatter {
         if is_removed {
             common.boolean("removed", true);
         }
-        let parsed = Stanza::read(&message.stanza).ok();
+        let parsed = Stanza::read_trusted(&message.stanza).ok();
         let content = parsed.map(|parsed| content::describe(&parsed, &mut common));
         let reported = MessageFields {
             content,

@@ -20,7 +20,7 @@ impl Webhook {
     /// Returns `None` for a message that MongooseIM would not report.
     pub(super) fn form_of(&self, event: &Event) -> Option<WebhookRequest> {
         let AcceptedMessage { id, stanza } = serde_json::from_slice(&event.payload).ok()?;
-        let stanza = Stanza::read(stanza.as_bytes()).ok()?;
+        let stanza = Stanza::read_trusted(stanza.as_bytes()).ok()?;
         let from = stanza.from.as_ref()?;
         let body = stanza.payload.text_of("body", ns::CLIENT)?;
         let domain = from.domain();

@@ -208,7 +208,7 @@ mod tests {
                 let mut damaged = MESSAGE.to_vec();
                 damaged[offset] = byte;
                 if let Ok(element) = decode(&damaged) {
-                    Element::parse(element.to_xml().as_bytes()).unwrap();
+                    Element::parse_trusted(element.to_xml().as_bytes()).unwrap();
                 }
             }
         }

@@ -81,7 +81,12 @@ impl Negotiator {
     ) -> Option<InlineSession> {
         let found = self.find_resumable(account, wanted).await;
         let session = found
-            .map_err(|h| results.extend(Element::parse(&sm::failed(Condition::ItemNotFound, h))))
+            .map_err(|h| {
+                results.extend(Element::parse_trusted(&sm::failed(
+                    Condition::ItemNotFound,
+                    h,
+                )))
+            })
             .ok()?;
         // The previous reader has stopped, so the count is final.
         results.push(
@@ -163,7 +168,7 @@ impl Negotiator {
                     resume_seconds,
                 })
             });
-            result = result.children(Element::parse(&answer));
+            result = result.children(Element::parse_trusted(&answer));
         }
         results.push(result);
         let is_managed = wanted.enable.is_some();

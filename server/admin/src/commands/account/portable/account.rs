@@ -81,7 +81,7 @@ impl Exporter<'_> {
         self.close("query");
         for (contact, stored) in store.subscription_requests(account.number).await? {
             let request =
-                Stanza::read(&stored).unwrap_or_else(|_| Stanza::presence(Type::Subscribe));
+                Stanza::read_trusted(&stored).unwrap_or_else(|_| Stanza::presence(Type::Subscribe));
             self.stanza(&request.with_from(contact.jid()));
             self.count("subscription requests");
             self.flush_if_full().await?;

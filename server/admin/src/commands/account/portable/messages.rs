@@ -84,7 +84,7 @@ impl Exporter<'_> {
 
     /// Returns the stanza with both addresses, which the importers need.
     fn parse(&mut self, account: &AccountInfo, message: &StoredMessage) -> Option<Stanza> {
-        let Ok(mut stanza) = Stanza::read(&message.stanza) else {
+        let Ok(mut stanza) = Stanza::read_trusted(&message.stanza) else {
             tracing::error!(jid = %account.jid, id = message.id.0, "failed to parse a saved message");
             self.omit("damaged messages", 1);
             return None;

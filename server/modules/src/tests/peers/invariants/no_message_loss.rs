@@ -24,7 +24,7 @@ async fn offline_messages(play: &Simulation, account: &str) -> BTreeSet<u64> {
         .expect("a store");
     let stanzas = waiting
         .iter()
-        .map(|saved| xmpp_core::Stanza::read(&saved.stanza).expect("a stanza"));
+        .map(|saved| xmpp_core::Stanza::read_trusted(&saved.stanza).expect("a stanza"));
     stanzas
         .filter_map(|stanza| stanza.id.as_deref().and_then(|id| id.parse().ok()))
         .collect()
