@@ -12,7 +12,8 @@ const BANNED_PASSWORD_PREFIX: &[u8] = b"BANNED_ACCOUNT--";
 
 pub fn ban_in_password(password: &[u8]) -> Option<AccountData> {
     let details = String::from_utf8_lossy(password.strip_prefix(BANNED_PASSWORD_PREFIX)?);
-    Some(AccountData::Ban(details.splitn(3, "--").nth(2)?.to_owned()))
+    let reason = details.splitn(3, "--").nth(2).unwrap_or_default();
+    Some(AccountData::Ban(reason.to_owned()))
 }
 
 /// Converts private XML, in which newer releases also record a ban.
@@ -22,6 +23,17 @@ pub fn private_xml(element: Element) -> AccountData {
     }
     let reason = element.find("reason", BAN_NAMESPACE);
     AccountData::Ban(reason.map(Element::content).unwrap_or_default())
+}
+
+/// Converts a row of private XML. An unreadable reason must not lift a ban.
+pub fn private_row(
+    namespace: &[u8],
+    element: Result<Element, RowError>,
+) -> Result<AccountData, RowError> {
+    match element {
+        Err(_) if namespace == BAN_NAMESPACE.as_bytes() => Ok(AccountData::Ban(String::new())),
+        element => element.map(private_xml),
+    }
 }
 
 pub fn last_logout(seconds: u64, status: &str) -> Result<AccountData, RowError> {

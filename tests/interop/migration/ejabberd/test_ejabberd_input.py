@@ -191,6 +191,15 @@ def test_current_release_in_mnesia(new_target, dump, log_in):
 
 
 @pytest.mark.long
+def test_ban_with_an_unreadable_reason_is_kept(new_target, database):
+    path = database("""INSERT INTO private_storage (username, namespace, data)
+        VALUES ('romeo', 'jabber:ejabberd:banned', '<banned><reason>')""")
+    target = new_target()
+    target.import_from("ejabberd", path, "--finish")
+    assert ROMEO in target.start().ctl("blocklist", "listBlockedUsers", "--domain", "example.com")
+
+
+@pytest.mark.long
 def test_current_release_in_sql(new_target, database, log_in):
     path = database(f"""
         DROP TABLE users;

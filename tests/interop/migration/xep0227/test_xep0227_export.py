@@ -53,12 +53,22 @@ def test_unusual_names_and_omitted_data(new_target, log_in, tmp_path, options):
     old = start_meerkat(new_target, users=["juliet", "romeo", "..", "100%41#?", "a\\27b", "я" * 200])
     log_in(old, JULIET, PASSWORD).join(f"ball@conference.{DOMAIN}", "Juliet")
     old.call("account/banUser", user=ROMEO, reason="banished")
-    assert export(old, tmp_path / "export", *options)["omitted"] == {"bans": 1, "rooms": 1}
+    assert export(old, tmp_path / "export", *options)["omitted"] == {"bans": 1, "passwords of banned accounts": 1, "rooms": 1}
+    assert "scram-credentials" not in (tmp_path / f"export/{ROMEO}.xml").read_text()
     new = new_target()
-    new.import_from("xep-0227", tmp_path / "export", "--finish")
+    assert "without a usable password: 1" in str(new.import_from("xep-0227", tmp_path / "export", "--finish"))
     log_in(new.start(), JULIET, PASSWORD)
     assert new.call("account/listUsers", domain=DOMAIN) == old.call("account/listUsers", domain=DOMAIN)
     assert json.loads(new.ctl("account", "exportData", "--user", ROMEO))["account"]["banned"] is not None
+
+
+@pytest.mark.long
+def test_password_from_before_an_external_backend_is_omitted(new_target, tmp_path):
+    server = start_meerkat(new_target)
+    server.stop()
+    server.configure({"auth": {"directory": "jwt", "jwt": {"secret": "a shared secret of at least 32 bytes"}}})
+    assert export(server.start(), tmp_path / "export")["omitted"] == {"passwords (not stored)": 3}
+    assert "scram-credentials" not in (tmp_path / f"export/{JULIET}.xml").read_text()
 
 
 @pytest.mark.long

@@ -23,6 +23,9 @@ pub enum TableError {
          jid,password or user,domain,password, or a header row can specify another order"
     )]
     Columns(usize),
+    /// A column marks the account on this line as one that must not log in.
+    #[error("line {0} is marked as disabled or banned; nothing was imported: remove such rows")]
+    Disabled(usize),
 }
 
 /// A normalized account list in RFC 4180 format.
@@ -62,9 +65,16 @@ pub fn normalize_account_list(bytes: &[u8]) -> Result<AccountList, TableError> {
     let mut number = 0;
     let mut line = 1;
     let mut ambiguous_lines = Vec::new();
+    let mut header = Vec::new();
     while !rest.is_empty() {
         let (row, after) = match take_cells(rest, columns.separator) {
-            Ok((_, after)) if number < columns.header_rows => (None, after),
+            Ok((cells, after)) if number < columns.header_rows => {
+                header = cells;
+                (None, after)
+            }
+            Ok((cells, _)) if header.iter().zip(&cells).any(marks_as_disabled) => {
+                return Err(TableError::Disabled(line));
+            }
             Ok((cells, after)) => {
                 let fields = columns.without_padding(cells);
                 ambiguous_lines.extend(fields.is_none().then_some(line));
@@ -90,6 +100,25 @@ pub fn normalize_account_list(bytes: &[u8]) -> Result<AccountList, TableError> {
         has_keys: matches!(columns.order, Order::Keys(_)),
         ambiguous_lines,
     })
+}
+
+/// Returns whether a cell, in the column with this heading, denies its account the login.
+fn marks_as_disabled((heading, cell): (&Cell, &Cell)) -> bool {
+    const DENIED: [&str; 6] = [
+        "disabled",
+        "banned",
+        "locked",
+        "suspended",
+        "blocked",
+        "inactive",
+    ];
+    let [heading, value] = [heading, cell].map(|it| it.text.trim().to_lowercase());
+    let is_false = matches!(value.as_str(), "0" | "false" | "f" | "no" | "n");
+    match heading.trim_start_matches("is_") {
+        "enabled" | "active" => is_false,
+        "status" | "state" => DENIED.contains(&value.as_str()),
+        name => DENIED.contains(&name) && !is_false && !matches!(&*value, "" | "null" | "\\n"),
+    }
 }
 
 /// The separator and column layout of a file.
@@ -381,6 +410,23 @@ mod tests {
         let AccountList { csv, has_keys, .. } = normalize_account_list(text.as_bytes()).unwrap();
         assert!(!has_keys, "{text:?}");
         csv.trim_start_matches('\n').to_owned()
+    }
+
+    #[test]
+    fn an_account_that_is_marked_as_disabled_rejects_the_file() {
+        for (column, open, closed) in [
+            ("Disabled", "", "1"),
+            ("is_active", "true", "FALSE"),
+            ("status", "vip", "banned"),
+        ] {
+            let text = format!("jid,password,{column}\na@b,c,{open}\n");
+            assert_eq!(clean(&text), "a@b,c\n");
+            let text = format!("{text}d@b,e,{closed}\n");
+            assert_eq!(
+                normalize_account_list(text.as_bytes()),
+                Err(TableError::Disabled(3))
+            );
+        }
     }
 
     #[test]

@@ -92,7 +92,9 @@ fn vcard(row: &DumpRow<'_>) -> Converted {
 }
 
 fn private_xml(row: &DumpRow<'_>) -> Converted {
-    Ok(vec![account::private_xml(row.field("xml")?.element()?)])
+    let [_, _, namespace] = row.field("usns")?.tuple()?;
+    let (namespace, element) = (namespace.text()?, row.field("xml")?.element());
+    Ok(vec![account::private_row(namespace.as_bytes(), element)?])
 }
 
 fn last_logout(row: &DumpRow<'_>) -> Converted {

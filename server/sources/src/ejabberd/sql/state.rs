@@ -139,8 +139,9 @@ fn vcard(row: &Row) -> Converted {
 }
 
 fn private_xml(row: &Row) -> Converted {
-    let element = value::element(row.bytes("data")?)?;
-    Ok(vec![account::private_xml(element)])
+    let element = value::element(row.bytes("data")?);
+    let namespace = row.bytes("namespace").unwrap_or_default();
+    Ok(vec![account::private_row(namespace, element)?])
 }
 
 fn last_logout(row: &Row) -> Converted {

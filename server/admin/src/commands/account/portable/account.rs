@@ -55,6 +55,13 @@ impl Exporter<'_> {
 
     async fn credentials(&mut self, account: &AccountInfo) -> Result<(), Refusal> {
         let secrets = self.admin.node.router.store().secrets(&account.jid).await?;
+        // The format has no bans, so other servers would let the account log in.
+        if account.banned || secrets.as_ref().is_some_and(|secrets| secrets.banned) {
+            self.omit("passwords of banned accounts", 1);
+            return Ok(());
+        }
+        // A password from before an external backend is not valid here, whoever knows it.
+        let secrets = secrets.filter(|_| !self.admin.node.directory.is_external(&account.jid));
         let mut secrets = secrets.map_or(Vec::new(), |secrets| secrets.by_hash);
         // ejabberd reads only the first. Like Prosody, it uses SHA-1 by default.
         secrets.sort_by_key(|secret| secret.hash.output_bytes());
