@@ -191,7 +191,7 @@
  *
  * @typedef {{
  *   name: string, role: string, domains: string[] | null, created: string, expires: string | null, expired: boolean,
- *   lastUsed: string | null,
+ *   lastUsed: string | null, suspended: boolean,
  * }} Token
  *
  * @typedef {{

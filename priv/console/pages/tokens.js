@@ -36,7 +36,8 @@ export function tokensPage() {
       { name: "Domains", cell: (row) => row.domains?.join(", ") ?? muted("All") },
       { name: "Created", cell: ({ created }) => time(created) },
       { name: "Last used", cell: ({ lastUsed }) => time(lastUsed, "No use recorded") },
-      { name: "Expires", cell: ({ expires, expired }) => (expired ? badge("Expired", "warning") : time(expires)) },
+      { name: "Expires", cell: ({ expires, expired, suspended }) => (
+        expired || suspended ? badge(expired ? "Expired" : "Suspended", "warning") : time(expires)) },
       { name: "Actions", kind: "actions",
         cell: ({ name }) => button("Revoke", () => revoke(name), { kind: "quiet", about: name }) },
     ]);
@@ -77,7 +78,7 @@ function revoke(name) {
     title: "Revoke token",
     description: isOwn(name)
       ? `You are signed in with ${name}. Revoking it signs you out.`
-      : `Everything that uses ${name} loses access within five seconds. This cannot be undone.`,
+      : `Everything that uses ${name} loses access within five seconds. The invitations, reset links and tokens that it has created end too. This cannot be undone.`,
     submit: "Revoke token",
     isDestructive: true,
     run: () => call("token/revoke", { name }),

@@ -157,7 +157,8 @@ impl Admin {
             let record = PendingRecord::new(self, caller, &call);
             let (is_restricted, administrator) =
                 (!caller.is_unrestricted(), caller.administrator());
-            let of_caller = (is_restricted || administrator.is_some()).then(|| Admin {
+            let has_identity = is_restricted || administrator.is_some() || caller.login.is_some();
+            let of_caller = has_identity.then(|| Admin {
                 user: caller.account.clone(),
                 administrator,
                 is_on_site: caller.interface == Interface::Site,

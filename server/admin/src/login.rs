@@ -7,9 +7,13 @@ use meerkat_base::future::Fut;
 use meerkat_config::Secret;
 use meerkat_router::access::{Credentials, SaltDigest, Stage};
 use meerkat_services::access::sign_in::SignInError;
+use meerkat_services::admin_tokens::TOKENS;
+use meerkat_services::api_credentials::password_digest;
+use meerkat_storage::invites::ApiCredential;
 use parking_lot::Mutex;
 use xmpp_core::BareJid;
 
+use super::commands::token::is_console_link;
 use super::{Admin, Caller, Code, Refusal};
 
 /// The credentials that a caller has proved.
@@ -59,7 +63,8 @@ impl Admin {
                 let found = self.node.tokens.find(hash).await?;
                 let now = router.now();
                 found
-                    .filter(|named| !named.1.has_expired(now) && named.1.domains == caller.domains)
+                    .filter(|named| !named.1.has_expired(now) && !named.1.suspended)
+                    .filter(|named| named.1.domains == caller.domains)
                     .inspect(|named| self.token_uses.record(named, now))
                     .is_some()
             }
@@ -77,11 +82,37 @@ impl Admin {
                 router.is_served(domain) && secret.await?.is_some_and(|now| now.salt == *salt)
             }
         };
-        if is_valid {
-            return Ok(());
+        is_valid.then_some(()).ok_or_else(ended)
+    }
+
+    /// Returns the credential with which a link or a token of the current command must end.
+    pub(super) async fn api_credential(&self) -> Result<Option<ApiCredential>, Refusal> {
+        Ok(match &self.caller_login {
+            Some(HttpLogin::Token(hash)) => {
+                let named = self.node.tokens.find(hash).await?.ok_or_else(ended)?;
+                let (name, token) = &*named;
+                Some(ApiCredential::Token {
+                    name: name.clone(),
+                    hash: hash.clone(),
+                    until: token.expires.filter(|_| !is_console_link(name, token)),
+                })
+            }
+            Some(HttpLogin::User(name, password)) => Some(ApiCredential::User {
+                name: name.clone(),
+                digest: password_digest(name, password.reveal()),
+            }),
+            _ => None,
+        })
+    }
+
+    /// Fails if the token is revoked by now. A command calls this before it reveals a new secret,
+    /// which a concurrent revocation may have missed.
+    pub(super) async fn confirm(&self, credential: &Option<ApiCredential>) -> Result<(), Refusal> {
+        if let Some(ApiCredential::Token { name, hash, .. }) = credential {
+            let stored = TOKENS.read(self.node.router.store(), name).await?;
+            stored.filter(|it| it.hash == *hash).ok_or_else(ended)?;
         }
-        let why = "the credentials of this request are no longer valid";
-        Err(Refusal::new(Code::Forbidden, why))
+        Ok(())
     }
 
     /// Lets a request go on after it has changed the password of its own account.
@@ -96,4 +127,9 @@ impl Admin {
             credentials.lock().salt = Some(SaltDigest::of(&secret.salt));
         }
     }
+}
+
+fn ended() -> Refusal {
+    let why = "the credentials of this request are no longer valid";
+    Refusal::new(Code::Forbidden, why)
 }

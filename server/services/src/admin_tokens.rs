@@ -11,6 +11,7 @@ use meerkat_base::time::{DAY, Millis};
 use meerkat_router::Router;
 use meerkat_router::shared::{Mirror, MirrorSource, Table};
 use meerkat_storage::StoreError;
+use meerkat_storage::invites::ApiCredential;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use sha2::{Digest, Sha256};
@@ -50,6 +51,12 @@ pub struct StoredToken {
     /// The time of the last recorded command.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_used: Option<Millis>,
+    /// The credential with which a caller of the HTTP API created the token.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub credential: Option<ApiCredential>,
+    /// True from a restore that could not tell whether the token was revoked, until `token resume`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub suspended: bool,
 }
 
 impl StoredToken {

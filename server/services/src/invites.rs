@@ -9,7 +9,7 @@ use meerkat_base::time::{DAY, Millis};
 use meerkat_config::{AuthBackend, Config, Inviters};
 use meerkat_router::shared::{Mirror, MirrorSource, Table};
 use meerkat_router::{Router, stanza_error};
-use meerkat_storage::invites::{Invite, PasswordReset};
+use meerkat_storage::invites::{ApiCredential, Invite, PasswordReset};
 use meerkat_storage::subscription::SubscriptionType;
 use meerkat_storage::{Account, Capability, RosterLimits, Store, StoreError, Write};
 use serde_json::Value;
@@ -17,6 +17,7 @@ use sha2::{Digest, Sha256};
 use xmpp_core::{BareJid, Stanza, StanzaError, Type, ns};
 
 use crate::accounts::names;
+use crate::api_credentials;
 use crate::groups::GROUPS;
 use crate::uploads::Uploads;
 
@@ -106,6 +107,7 @@ impl Invites {
         &self,
         account: &Account,
         creator: Option<BareJid>,
+        credential: Option<ApiCredential>,
     ) -> Result<InviteLink, StanzaError> {
         let failed = |error: StoreError| stanza_error(&error);
         let (router, jid) = (self.router().map_err(failed)?, &account.jid);
@@ -121,6 +123,7 @@ impl Invites {
             username: jid.local().map(str::to_owned),
             needs_admin: creator.is_some(),
             inviter: creator,
+            credential,
             resets: Some(reset),
             expires: router.now() + Millis::from(config.modules.invites.reset_hours) * 3_600_000,
             uses: 1,
@@ -133,14 +136,19 @@ impl Invites {
         self.insert(link, &router).await
     }
 
-    /// Moves an open invitation to a new token. Returns `None` if it no longer exists.
-    pub async fn replace(&self, id: &str) -> Result<Option<InviteLink>, StanzaError> {
+    /// Moves an open invitation to a new token, which ends with `credential`. Returns `None` if the
+    /// invitation no longer exists.
+    pub async fn replace(
+        &self,
+        id: &str,
+        credential: Option<ApiCredential>,
+    ) -> Result<Option<InviteLink>, StanzaError> {
         let failed = |error: StoreError| stanza_error(&error);
         let router = self.router().map_err(failed)?;
         // The old token ends first, so that neither a crash nor a race doubles the remaining uses.
         let take = |stored: &mut Option<Invite>| stored.take_if(|it| it.is_open(router.now()));
         match INVITES.update(&router, id, take).await.map_err(failed)? {
-            Some(invite) => self.insert(invite, &router).await.map(Some),
+            Some(old) => (self.insert(Invite { credential, ..old }, &router).await).map(Some),
             None => Ok(None),
         }
     }
@@ -183,6 +191,8 @@ impl Invites {
             let inviter = self.store.account(inviter).await.map_err(failed)?;
             invite.inviter_number = inviter.map(|inviter| inviter.number);
         }
+        let until = invite.credential.as_ref().and_then(ApiCredential::until);
+        invite.expires = invite.expires.min(until.unwrap_or(Millis::MAX));
         let token = random_id();
         let id = id_of(&token);
         INVITES
@@ -313,9 +323,12 @@ impl Invites {
         Ok((is_active && (invite.permits_registration() || invite.subscribes)).then_some(invite))
     }
 
-    /// Returns whether the reserved name has an account by now, or one of the groups is gone. The
-    /// new account would lack that group's reach level.
+    /// Returns whether the creator's credential has ended, the reserved name has an account by now,
+    /// or one of the groups is gone. The new account would lack that group's reach level.
     async fn is_obsolete(&self, invite: &Invite) -> Result<bool, StoreError> {
+        if !api_credentials::permits(invite, &*self.store, &self.config.load_full()).await? {
+            return Ok(true);
+        }
         if let (Some(name), None) = (&invite.username, &invite.resets)
             && let Ok(jid) = BareJid::new(Some(name), &invite.domain)
             && self.store.account(&jid).await?.is_some()

@@ -9,6 +9,7 @@ pub mod access;
 pub mod accounts;
 pub mod acme;
 pub mod admin_tokens;
+pub mod api_credentials;
 pub mod archive;
 pub mod bytestreams;
 pub mod conversation;

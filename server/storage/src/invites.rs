@@ -48,6 +48,41 @@ pub struct Invite {
     /// An operator's note, which the invitee does not see.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub note: Option<String>,
+    /// The credential with which a caller of the HTTP API created it. Earlier releases omit it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub credential: Option<ApiCredential>,
+}
+
+/// The credential of the HTTP API that has created a link or a token.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum ApiCredential {
+    /// An API token.
+    Token {
+        /// The token's name.
+        name: String,
+        /// The token's hash.
+        hash: String,
+        /// The time at which everything that the token creates expires at the latest.
+        until: Option<Millis>,
+    },
+    /// A user of `[[admin.users]]`.
+    User {
+        /// The user's name.
+        name: String,
+        /// A slow hash of the user's password.
+        digest: String,
+    },
+}
+
+impl ApiCredential {
+    /// Returns the time that nothing created with the credential may outlast.
+    pub fn until(&self) -> Option<Millis> {
+        match self {
+            ApiCredential::Token { until, .. } => *until,
+            ApiCredential::User { .. } => None,
+        }
+    }
 }
 
 /// The state of an account when its password reset link was created. A change voids the link.

@@ -131,9 +131,9 @@ pub(super) enum ApiError {
 impl IntoResponse for ApiError {
     fn into_response(self) -> Response {
         let (status, code) = match &self {
-            ApiError::Auth(failure @ (AuthFailure::Missing | AuthFailure::Wrong)) => {
-                (failure.status(), "unauthorized".to_owned())
-            }
+            ApiError::Auth(
+                failure @ (AuthFailure::Missing | AuthFailure::Wrong | AuthFailure::Suspended),
+            ) => (failure.status(), "unauthorized".to_owned()),
             ApiError::Auth(failure @ AuthFailure::TooManyAttempts) => {
                 (failure.status(), Code::Limit.name())
             }

@@ -36,6 +36,11 @@ pub enum AuthFailure {
     /// The credentials are not valid.
     #[error("the credentials are wrong, expired or revoked")]
     Wrong,
+    /// The token may have been revoked after the backup that was restored.
+    #[error(
+        "a restore has suspended the token; check `meerkatctl token list`, and run `meerkatctl token resume`"
+    )]
+    Suspended,
     /// The client's address has reached a limit on failed logins.
     #[error("too many failed logins from this address; try again later")]
     TooManyAttempts,
@@ -48,7 +53,9 @@ impl AuthFailure {
     /// Returns the HTTP status for this failure.
     pub fn status(&self) -> StatusCode {
         match self {
-            AuthFailure::Missing | AuthFailure::Wrong => StatusCode::UNAUTHORIZED,
+            AuthFailure::Missing | AuthFailure::Wrong | AuthFailure::Suspended => {
+                StatusCode::UNAUTHORIZED
+            }
             AuthFailure::TooManyAttempts => StatusCode::TOO_MANY_REQUESTS,
             AuthFailure::Unavailable(_) => StatusCode::SERVICE_UNAVAILABLE,
         }
@@ -190,6 +197,8 @@ impl AdminSite {
         let (name, token) = &*found;
         if token.has_expired(router.now()) {
             return Err(AuthFailure::Wrong);
+        } else if token.suspended {
+            return Err(AuthFailure::Suspended);
         }
         Ok(Caller {
             role: token.role.parse().map_err(|()| AuthFailure::Wrong)?,

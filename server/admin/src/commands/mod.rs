@@ -32,7 +32,7 @@ pub(crate) mod stanza;
 mod stat;
 pub mod stored_message;
 mod system_info;
-mod token;
+pub(crate) mod token;
 pub mod turn;
 mod upload;
 mod vcard;
@@ -141,7 +141,7 @@ pub enum AdminCommand {
     /// The event stream: status
     #[command(subcommand)]
     Events(events::EventsCommand),
-    /// Tokens for the HTTP API: create, list, revoke
+    /// Tokens for the HTTP API: create, list, revoke, resume
     #[command(subcommand)]
     Token(token::TokenCommand),
     /// The audit log of admin commands: list

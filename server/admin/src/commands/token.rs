@@ -5,20 +5,24 @@ use meerkat_base::time::Millis;
 use meerkat_config::AdminRole;
 use meerkat_config::words::Word;
 use meerkat_services::admin_tokens::{self, StoredToken, TOKENS};
+use meerkat_services::api_credentials::end_created_by;
+use meerkat_storage::invites::ApiCredential;
 use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
 
 use super::shared::args;
-use super::shared::text::display_fields;
+use super::shared::text::{counted, display_fields};
 use crate::rule::Effect::{Change, Read};
 use crate::rule::Rule;
 use crate::rule::Target::Recorded;
-use crate::{Admin, Code, Dispatcher, ItemSender, Refusal, SecretField};
+use crate::{Admin, Code, Dispatcher, HttpLogin, ItemSender, Refusal, SecretField};
 
 const MAX_TOKENS: usize = 10_000;
 const MAX_DOMAINS: usize = 100;
 const MAX_NAME_BYTES: usize = 64;
 const HOUR: Millis = 3_600_000;
+/// The name of a console link's token is this prefix and eight hexadecimal digits.
+pub(super) const CONSOLE_PREFIX: &str = "console-";
 
 /// The commands of `meerkatctl token`.
 #[derive(Serialize, Deserialize, clap::Subcommand)]
@@ -37,12 +41,26 @@ pub enum TokenCommand {
     ///
     /// Nodes store the time of a token's last command once a minute, and when they stop.
     List {},
-    /// Revoke a token. Other nodes may accept it for five more seconds
+    /// Revoke a token, and the invitations, reset links and tokens that it has created. Other nodes
+    /// may accept it for five more seconds
+    ///
+    /// If the token no longer exists, the command still revokes what it has created. A token that
+    /// revokes its creator stays valid.
     Revoke {
         /// The token's name
         #[arg(long)]
         name: String,
+        /// Keep what the token has created, if you replace it as a routine
+        #[arg(long)]
+        #[serde(
+            default,
+            rename = "keepCreated",
+            skip_serializing_if = "std::ops::Not::not"
+        )]
+        keep_created: bool,
     },
+    /// Resume the tokens that a restore has suspended
+    Resume {},
 }
 
 pub(super) const RULES: &[Rule] = &[
@@ -53,6 +71,7 @@ pub(super) const RULES: &[Rule] = &[
     ),
     Rule::admin("token/list", Read, &[]),
     Rule::admin("token/revoke", Change, &[Recorded("name")]),
+    Rule::admin("token/resume", Change, &[]),
 ];
 
 /// Arguments of `token create`.
@@ -105,10 +124,17 @@ struct TokenEntry {
     /// appears within a minute.
     #[serde(default, rename = "lastUsed")]
     last_used: Option<String>,
+    /// Whether a restore has suspended the token.
+    #[serde(default)]
+    suspended: bool,
+    /// The token or user of the HTTP API that has created the token, as named in the audit log.
+    #[serde(default, rename = "createdBy")]
+    created_by: Option<String>,
 }
 
 display_fields!(
-    TokenEntry: name, role, domains, created, expires, expired, last_used as "lastUsed"
+    TokenEntry: name, role, domains, created, expires, expired, last_used as "lastUsed", suspended,
+    created_by as "createdBy"
 );
 
 /// The result of `token revoke`.
@@ -117,6 +143,12 @@ display_fields!(
 struct RevokedToken {
     name: String,
     message: String,
+    /// The number of its invitations and password reset links that were revoked.
+    #[serde(default)]
+    links: u64,
+    /// The names of the tokens that were revoked with it.
+    #[serde(default)]
+    tokens: Vec<String>,
 }
 
 display_fields!(RevokedToken: message);
@@ -126,7 +158,10 @@ impl TokenCommand {
         match self {
             Self::Create(arguments) => to.single(|admin| create(admin, arguments)),
             Self::List {} => to.list(list),
-            Self::Revoke { name } => to.single(|admin| revoke(admin, name)),
+            Self::Revoke { name, keep_created } => {
+                to.single(move |admin| revoke(admin, name, keep_created))
+            }
+            Self::Resume {} => to.single(resume),
         }
     }
 }
@@ -134,7 +169,7 @@ impl TokenCommand {
 pub(super) async fn create(admin: &Admin, arguments: CreateToken) -> Result<NewToken, Refusal> {
     let router = &admin.node.router;
     let mut token = admin_tokens::generate();
-    let record = new_record(admin, &arguments, &token)?;
+    let record = new_record(admin, &arguments, &token, admin.api_credential().await?)?;
     let name = arguments.name;
     check_name(&name)?;
     make_room(admin).await?;
@@ -151,6 +186,7 @@ pub(super) async fn create(admin: &Admin, arguments: CreateToken) -> Result<NewT
         }
         token.clear();
     }
+    admin.confirm(&record.credential).await?;
     admin.node.tokens.announce().await;
     Ok(NewToken {
         name,
@@ -159,7 +195,12 @@ pub(super) async fn create(admin: &Admin, arguments: CreateToken) -> Result<NewT
     })
 }
 
-fn new_record(admin: &Admin, arguments: &CreateToken, token: &str) -> Result<StoredToken, Refusal> {
+fn new_record(
+    admin: &Admin,
+    arguments: &CreateToken,
+    token: &str,
+    credential: Option<ApiCredential>,
+) -> Result<StoredToken, Refusal> {
     let bad = |why: String| Err(Refusal::new(Code::BadRequest, why));
     if arguments.role.parse::<AdminRole>().is_err() {
         return bad(format!("there is no role {}", arguments.role));
@@ -173,14 +214,29 @@ fn new_record(admin: &Admin, arguments: &CreateToken, token: &str) -> Result<Sto
     let days = arguments.days.map(|days| Millis::from(days) * 24);
     let hours = days.or(arguments.hours.map(Millis::from));
     let now = admin.node.router.now();
+    let until = credential.as_ref().and_then(ApiCredential::until);
     Ok(StoredToken {
         hash: admin_tokens::hash(token),
         role: arguments.role.clone(),
         domains: (!domains.is_empty()).then_some(domains),
         created: now,
-        expires: hours.map(|hours| now + hours * HOUR),
+        expires: (hours
+            .map(|hours| now + hours * HOUR)
+            .into_iter()
+            .chain(until))
+        .min(),
         last_used: None,
+        credential,
+        suspended: false,
     })
+}
+
+/// Returns whether a token is an operator's session in the console. What the operator creates there
+/// must outlast the session, and so ends only if someone else revokes the token.
+pub(crate) fn is_console_link(name: &str, token: &StoredToken) -> bool {
+    let is_random = |id: &str| id.len() == 8 && id.bytes().all(|byte| byte.is_ascii_hexdigit());
+    name.strip_prefix(CONSOLE_PREFIX).is_some_and(is_random)
+        && !matches!(token.credential, Some(ApiCredential::Token { .. }))
 }
 
 fn check_name(name: &str) -> Result<(), Refusal> {
@@ -224,6 +280,11 @@ async fn list(admin: &Admin, mut items: ItemSender<'_, TokenEntry>) -> Result<()
             name,
             last_used: last_used.map(format_utc),
             expired: token.has_expired(router.now()),
+            suspended: token.suspended,
+            created_by: token.credential.map(|credential| match credential {
+                ApiCredential::Token { name, .. } => format!("token:{name}"),
+                ApiCredential::User { name, .. } => format!("user:{name}"),
+            }),
             role: token.role,
             domains: token.domains,
             created: format_utc(token.created),
@@ -234,14 +295,56 @@ async fn list(admin: &Admin, mut items: ItemSender<'_, TokenEntry>) -> Result<()
     Ok(())
 }
 
-async fn revoke(admin: &Admin, name: String) -> Result<RevokedToken, Refusal> {
+async fn revoke(admin: &Admin, name: String, keep_created: bool) -> Result<RevokedToken, Refusal> {
     check_name(&name)?;
-    let delete = |stored: &mut Option<StoredToken>| stored.take().is_some();
-    if !TOKENS.update(&admin.node.router, &name, delete).await? {
+    let node = &*admin.node;
+    let own = match &admin.caller_login {
+        Some(HttpLogin::Token(hash)) => Some(hash.as_str()),
+        _ => None,
+    };
+    let revoked = TOKENS.replace(&node.router, &name, None).await?;
+    let is_sign_out = (revoked.as_ref())
+        .is_some_and(|token| own == Some(token.hash.as_str()) && is_console_link(&name, token));
+    let ended = if keep_created || is_sign_out {
+        Ok((0, Vec::new()))
+    } else {
+        let hash = revoked.as_ref().map(|token| token.hash.clone());
+        end_created_by((&name, hash), own, &node.invites, &node.router).await
+    };
+    node.tokens.announce().await;
+    let (links, tokens) = ended?;
+    let mut message = format!("The token {name} was revoked");
+    if links > 0 || !tokens.is_empty() {
+        let count = counted(links, "link");
+        message += &format!(
+            ", with {count} and {}",
+            counted(tokens.len() as u64, "token")
+        );
+        message += " that it had created";
+        message.extend(tokens.iter().map(|name| format!("\n  {name}")));
+    } else if revoked.is_none() {
         let why = format!("there is no token {name}");
         return Err(Refusal::new(Code::NotFound, why));
     }
+    Ok(RevokedToken {
+        name,
+        message,
+        links,
+        tokens,
+    })
+}
+
+async fn resume(admin: &Admin) -> Result<String, Refusal> {
+    let router = &admin.node.router;
+    let resume = |stored: &mut Option<StoredToken>| {
+        (stored.as_mut()).is_some_and(|token| std::mem::take(&mut token.suspended))
+    };
+    let mut resumed = 0;
+    for (name, token) in TOKENS.read_all(router.store()).await? {
+        if token.suspended && TOKENS.update(router, &name, resume).await? {
+            resumed += 1;
+        }
+    }
     admin.node.tokens.announce().await;
-    let message = format!("The token {name} was revoked");
-    Ok(RevokedToken { name, message })
+    Ok(format!("Resumed {}", counted(resumed, "token")))
 }

@@ -361,6 +361,11 @@ pub(super) async fn add(
         // The admin and the tokens of an earlier domain with this name must not get the new one.
         ADMIN_SECRETS.replace(&node.router, name, None).await?;
         node.tokens.remove_domain(&node.router, name).await?;
+        let domain = name.as_str();
+        (node
+            .invites
+            .remove(|_, it| it.domain == domain && it.credential.is_some()))
+        .await?;
     }
     let domain = StoredDomain {
         state,

@@ -5,7 +5,6 @@ mod qr_code;
 use std::collections::BTreeMap;
 use std::fmt;
 
-use meerkat_base::time::DAY;
 use meerkat_services::groups::GroupError;
 use meerkat_services::invites::InviteLink;
 use meerkat_storage::Capability;
@@ -229,7 +228,9 @@ async fn create(
             .check_capacity(&domain, groups.keys(), uses))
         .await?;
     }
+    let credential = admin.api_credential().await?;
     let invite = Invite {
+        credential: credential.clone(),
         groups,
         domain,
         username,
@@ -244,6 +245,7 @@ async fn create(
         return Ok(earlier);
     }
     let link = admin.node.invites.create(invite).await;
+    admin.confirm(&credential).await?;
     Ok(describe(link.map_err(Refusal::from_service)?, with_qr))
 }
 
@@ -254,11 +256,10 @@ async fn find_interrupted(admin: &Admin, wanted: &Invite) -> Result<Option<NewIn
         return Ok(None);
     };
     let jid = admin.node.directory.account_jid(username, &wanted.domain)?;
-    let lifetime = u64::from(admin.node.config().modules.invites.days) * DAY;
     let is_from_attempt = |it: &Invite| {
         it.registers
             && it.reserves(&jid)
-            && admin.follows_interrupted_attempt(it.expires.saturating_sub(lifetime))
+            && (it.created).is_some_and(|time| admin.follows_interrupted_attempt(time))
     };
     let found = admin.node.invites.list(is_from_attempt).await?.pop();
     Ok(found.map(|(id, invite)| NewInvite {
@@ -289,8 +290,10 @@ pub(super) async fn reset_password(
     check_reset(admin, &args::account(user)?).await?;
     let account = args::find_account(admin, user).await?;
     let invites = &admin.node.invites;
-    let link = invites.create_reset(&account, admin.administrator.clone());
+    let credential = admin.api_credential().await?;
+    let link = invites.create_reset(&account, admin.administrator.clone(), credential.clone());
     let mut link = describe(link.await.map_err(Refusal::from_service)?, with_qr);
+    admin.confirm(&credential).await?;
     if account.banned.is_some() {
         link.message += "\nThe account is banned, so the link works only after `account unbanUser`";
     }
@@ -384,7 +387,10 @@ async fn replace(
     let invite = invites.find_by_id(&id).await?;
     let invite = invite.filter(|invite| is_to(invite, domain.as_deref()));
     admin.authorize_link(&invite.ok_or_else(missing)?).await?;
-    let link = invites.replace(&id).await.map_err(Refusal::from_service)?;
+    let credential = admin.api_credential().await?;
+    let link = invites.replace(&id, credential.clone()).await;
+    let link = link.map_err(Refusal::from_service)?;
+    admin.confirm(&credential).await?;
     Ok(describe(link.ok_or_else(missing)?, with_qr))
 }
 

@@ -37,7 +37,7 @@ pub(super) async fn create_link(admin: &Admin) -> Result<ConsoleLink, Refusal> {
     };
     let arguments = CreateToken {
         // The console recognizes this prefix, and revokes such a token when its user signs out.
-        name: format!("console-{:08x}", rand::random::<u32>()),
+        name: format!("{}{:08x}", token::CONSOLE_PREFIX, rand::random::<u32>()),
         role: AdminRole::Admin.as_str().to_owned(),
         domain: Vec::new(),
         days: None,
