@@ -147,7 +147,13 @@ fn accept(url: &str) {
     let folder = ProcessServer::absent();
     let config = folder.file("meerkat.toml", &config);
     tool(
-        &["db", "accept", "--config", config.to_str().expect("UTF-8")],
+        &[
+            "db",
+            "accept",
+            "--exact",
+            "--config",
+            config.to_str().expect("UTF-8"),
+        ],
         "",
     )
     .done();

@@ -91,6 +91,7 @@ def check_new_machine(guide, work):
     shell(f"echo 'Parting is such sweet sorrow' | {client('juliet')} romeo@{DOMAIN}")
     shell(f"{client('juliet')} --http-upload {photo} romeo@{DOMAIN}")
     certificate = served_certificate()
+    shell("meerkatctl token create --name shop --role monitor")
     pass_a_day()
     print("# The old machine")
     assert len(show(listing.script).split()) == 2
@@ -102,7 +103,7 @@ def check_new_machine(guide, work):
     shell(f"systemctl stop meerkat; ip address delete {OLD_ADDRESS}/32 dev lo; ip address add {NEW_ADDRESS}/32 dev lo")
     install()
     print("# The new machine, after the installation of the package")
-    fetch, restore, doctor = guide.take("Restore on a new machine")
+    fetch, restore, doctor, resume = guide.take("Restore on a new machine")
     show(fetch.script.replace(DATE_IN_GUIDE, max(os.listdir("/run/elsewhere/meerkat"))))
     assert "differs" not in show(restore.script)
     publish(names, [record.replace(OLD_ADDRESS, NEW_ADDRESS) for record in records])
@@ -110,6 +111,8 @@ def check_new_machine(guide, work):
     levels = {finding["check"]: finding["level"] for finding in findings}
     assert {levels[check] for check in ("backup", f"acme {DOMAIN}", f"chat {DOMAIN}", f"uploads {DOMAIN}")} == {"ok"}, findings
     show(f"{doctor.script.strip()} | grep -E '^ok +(backup|acme|chat|uploads) |failed$'")
+    resumed = show(resume.script)
+    assert ", suspended" in resumed and "Resumed 1 token" in resumed
 
     assert served_certificate() == certificate
     screen = work / "romeo"
@@ -137,8 +140,9 @@ def check_move(guide, work):
     install()
     shell("rm -r backup; mv /run/elsewhere/backup .")
     print("# The new machine")
-    _, restore, _ = guide.take("Restore on a new machine")
-    show(restore.script)
+    _, restore, *_ = guide.take("Restore on a new machine")
+    show(restore.script.replace("--replace", "--replace --exact"))
+    assert "suspended" not in shell("meerkatctl token list")
     assert served_certificate() == certificate
     screen = work / "romeo-after-move"
     romeo = spawn([*client("romeo").split(), "--listen"], screen, env=sandbox.ENVIRONMENT)
@@ -200,8 +204,10 @@ def check_postgres(guide):
                   stdin="SELECT jid FROM account\n")
     assert "mercutio@localhost" in found, found
     register("paris")
+    shell("meerkatctl account banUser --user mercutio@localhost --reason duelling")
     run([variable, *guide.take("Restore PostgreSQL")])
     assert accounts() == ["mercutio"]
+    assert "duelling" in shell("meerkatctl account getBan --user mercutio@localhost")
     register("benvolio")
 
 

@@ -73,22 +73,23 @@ fn cluster_recovers_from_a_dump_older_than_one_of_its_nodes() {
         .enable_all()
         .build()
         .expect("a runtime");
-    nodes.url = runtime.block_on(PostgresServer::shared().database());
+    let restored = runtime.block_on(PostgresServer::shared().database());
+    let replaced = std::mem::replace(&mut nodes.url, restored);
     PostgresServer::shell(&commands("pg_restore"), folder.path(), &nodes.url);
     let config = format!(
         "[storage]\nmain = 'postgres'\n[storage.postgres]\nurl = '{}'\n",
         nodes.url
     );
     let config = servers[0].file("restored.toml", &config);
-    let accept = commands("meerkatctl db accept");
+    let accept = commands("meerkatctl db accept").replace("meerkat_old", &replaced);
     let arguments = accept
         .split_whitespace()
         .skip(1)
         .chain(["--config", config.to_str().expect("UTF-8")]);
+    let accepted = tool(&arguments.collect::<Vec<_>>(), "").done();
     assert!(
-        tool(&arguments.collect::<Vec<_>>(), "")
-            .done()
-            .starts_with("Accepted the database")
+        accepted.starts_with("Accepted the database") && !accepted.contains("suspended"),
+        "{accepted}"
     );
     for (number, server) in (0..).zip(&mut servers) {
         assert!(forget_cluster(server).done().starts_with("Deleted "));

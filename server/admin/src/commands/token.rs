@@ -309,7 +309,7 @@ async fn revoke(admin: &Admin, name: String, keep_created: bool) -> Result<Revok
         Ok((0, Vec::new()))
     } else {
         let hash = revoked.as_ref().map(|token| token.hash.clone());
-        end_created_by((&name, hash), own, &node.invites, &node.router).await
+        end_created_by((name.as_str(), hash), own, &node.invites, &node.router).await
     };
     node.tokens.announce().await;
     let (links, tokens) = ended?;

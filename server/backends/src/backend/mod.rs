@@ -24,7 +24,7 @@ use meerkat_storage::{SchemaStatus, Store, StoreError, StoreFut, StoreObserver};
 use xmpp_core::BareJid;
 
 use crate::maintenance::backup::{Backup, BackupError};
-use crate::maintenance::status::{AcceptedDatabase, DatabaseStatus};
+use crate::maintenance::status::{AcceptedDatabase, AccessChanges, DatabaseStatus};
 
 /// A configured main store that has not been opened: its properties, and the operations that need
 /// no running server.
@@ -142,6 +142,12 @@ pub trait Backend: Send + Sync {
     /// Records that the database intentionally replaces the previous one. Only a store that
     /// implements `Failover` needs this.
     fn accept(&self) -> StoreFut<'_, AcceptedDatabase> {
+        unsupported("only a PostgreSQL database has to be accepted (storage.main)")
+    }
+
+    /// Keeps the access ended that has ended since the backup from which an accepted database was
+    /// restored. `replaced` is the name or the URL of the previous database.
+    fn carry_over<'a>(&'a self, _replaced: Option<&'a str>) -> StoreFut<'a, AccessChanges> {
         unsupported("only a PostgreSQL database has to be accepted (storage.main)")
     }
 }

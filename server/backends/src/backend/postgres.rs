@@ -8,6 +8,7 @@ use bytes::Bytes;
 use meerkat_base::expiry::Expiry;
 use meerkat_base::finding::Finding;
 use meerkat_base::future::Fut;
+use meerkat_base::percent;
 use meerkat_config::Config;
 use meerkat_pgconnect::ConnectionUrl;
 use meerkat_storage::import::ImportTarget;
@@ -17,7 +18,7 @@ use xmpp_core::BareJid;
 use super::Backend;
 use crate::events::outbox_gate;
 use crate::maintenance::backup::{Backup, BackupError};
-use crate::maintenance::status::{AcceptedDatabase, DatabaseStatus};
+use crate::maintenance::status::{AcceptedDatabase, AccessChanges, DatabaseStatus};
 use crate::postgres::{Options, Postgres, diagnose, tools};
 
 pub(crate) struct PostgresBackend<'a> {
@@ -121,6 +122,27 @@ impl Backend for PostgresBackend<'_> {
 
     fn accept(&self) -> StoreFut<'_, AcceptedDatabase> {
         Box::pin(async move { tools::accept(&self.options()?).await })
+    }
+
+    fn carry_over<'a>(&'a self, replaced: Option<&'a str>) -> StoreFut<'a, AccessChanges> {
+        Box::pin(async move {
+            let own = self.options()?;
+            let url = self.config.storage.postgres.url.as_ref();
+            let url = url.map_or("", |url| url.reveal()).trim();
+            // A later parameter overrides an earlier one.
+            let has_query = url.rsplit('@').next().is_some_and(|it| it.contains('?'));
+            let separator = if has_query { '&' } else { '?' };
+            let replaced = replaced.map(|name| {
+                if name.contains(['/', '=']) {
+                    Options::new(name)
+                } else if url.contains("://") {
+                    Options::new(&format!("{url}{separator}dbname={}", percent::encode(name)))
+                } else {
+                    Options::new(&format!("{url} dbname='{name}'"))
+                }
+            });
+            tools::carry_over(replaced.transpose()?, own).await
+        })
     }
 }
 

@@ -19,7 +19,7 @@ use crate::blobs::{cold_dir, uploads_dir};
 use crate::events::outbox_gate;
 use crate::maintenance::backup::daily::DailyRun;
 use crate::maintenance::backup::{
-    Backup, BackupContents, BackupError, Destination, LocalData, Source,
+    Backup, BackupContents, BackupError, Destination, LocalData, Restored, Source,
 };
 use crate::maintenance::status::DatabaseStatus;
 use crate::replicated::ReplicatedStore;
@@ -153,8 +153,9 @@ impl Backup for SqliteBackend<'_> {
         &'a self,
         source: Source<'a>,
         replace: bool,
-    ) -> LocalBoxFuture<'a, Result<BackupContents, BackupError>> {
-        Box::pin(async move { self.local_data().restore(source, replace).await })
+        exact: bool,
+    ) -> LocalBoxFuture<'a, Result<Restored, BackupError>> {
+        Box::pin(async move { self.local_data().restore(source, replace, exact).await })
     }
 }
 

@@ -1,4 +1,6 @@
-//! The results of `meerkatctl db status` and `db accept`.
+//! The results of `meerkatctl db status`, `db accept` and `db restore`.
+
+use std::collections::{BTreeMap, BTreeSet};
 
 use std::time::Duration;
 
@@ -69,6 +71,16 @@ pub struct AcceptedDatabase {
     pub timeline: u32,
     /// The generation that the acceptance started.
     pub generation: u64,
+}
+
+/// The changes with which a restore keeps the access ended that has ended since the backup.
+#[derive(Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct AccessChanges {
+    /// The affected accounts, names or IDs, by the kind of change.
+    pub changes: BTreeMap<String, BTreeSet<String>>,
+    /// The reason why the replaced database was unusable, so that the API tokens are suspended.
+    pub not_carried_over: Option<String>,
 }
 
 impl DatabaseStatus {

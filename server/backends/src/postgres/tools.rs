@@ -1,7 +1,7 @@
 //! Operator commands for PostgreSQL. They work whether or not a server is running.
 
 use bytes::Bytes;
-use meerkat_storage::{Finish, Lineage, SchemaStatus, StoreError};
+use meerkat_storage::{Finish, Lineage, SchemaStatus, Store, StoreError};
 use sqlx::Connection;
 use sqlx::postgres::PgConnection;
 use xmpp_core::BareJid;
@@ -10,8 +10,9 @@ use super::connect::{self, OpenError};
 use super::failure::is_out_of_locks;
 use super::locks::LockTable;
 use super::primary::{State, history};
-use super::{Options, leases, schema, upgrade};
-use crate::maintenance::status::{AcceptedDatabase, DatabaseStatus};
+use super::{Options, Postgres, Purpose, leases, schema, upgrade};
+use crate::maintenance::status::{AcceptedDatabase, AccessChanges, DatabaseStatus};
+use crate::sql::carry_over;
 use crate::sql::items::ITEMS_BY_JID;
 use crate::sql::migrations::RELEASED;
 
@@ -140,6 +141,39 @@ pub async fn accept(options: &Options) -> Result<AcceptedDatabase, StoreError> {
         timeline,
         generation,
     })
+}
+
+/// Changes the access in a restored database to that in the replaced one.
+pub async fn carry_over(
+    replaced: Option<Options>,
+    own: Options,
+) -> Result<AccessChanges, StoreError> {
+    let open = |options: Options| {
+        let options = Options {
+            full_text: own.full_text,
+            outbox: None,
+            state_file: None,
+            ..options
+        };
+        Box::pin(Postgres::open_now(options, Purpose::Serve))
+    };
+    let replaced = async {
+        let options = replaced.ok_or_else(|| carry_over::unusable("--replaced names none"))?;
+        // Opening an empty database would create a schema in it.
+        if schema_status(&options).await?.version == 0 {
+            return Err(carry_over::unusable("it is empty"));
+        }
+        open(options).await.map_err(OpenError::error)
+    };
+    let replaced = replaced.await;
+    let store = open(own.clone()).await.map_err(OpenError::error)?;
+    let reads = replaced.as_ref().map(|it| &it.sql).map_err(Clone::clone);
+    let changes = carry_over::carry_over(reads, &store.sql, &store).await;
+    store.close().await;
+    if let Ok(replaced) = replaced {
+        replaced.close().await;
+    }
+    changes
 }
 
 /// Returns the schema versions without counting any rows.

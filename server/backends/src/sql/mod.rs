@@ -7,6 +7,7 @@
 
 pub mod accounts;
 mod apply;
+pub mod carry_over;
 pub mod cold;
 mod credentials;
 pub mod engine;

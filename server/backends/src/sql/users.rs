@@ -78,12 +78,12 @@ impl Users for SqlReads {
     }
 }
 
-fn select_accounts(dialect: &Dialect, condition: &str) -> String {
+pub(super) fn select_accounts(dialect: &Dialect, condition: &str) -> String {
     let created = (dialect.from_time)("created");
     format!("SELECT number, jid, {created}, banned FROM account WHERE {condition}")
 }
 
-fn account(row: &mut SqlRow) -> Result<Account, InvalidRow> {
+pub(super) fn account(row: &mut SqlRow) -> Result<Account, InvalidRow> {
     Ok(Account {
         number: AccountNumber(row.number()?),
         jid: row.bare_jid()?,

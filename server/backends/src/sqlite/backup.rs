@@ -7,21 +7,27 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
-use meerkat_storage::{BlobLocation, StoreError};
+use meerkat_base::path_status::{may_exist, may_have_content};
+use meerkat_storage::{BlobLocation, Store, StoreError};
 use parking_lot::Mutex;
 use rusqlite::{InterruptHandle, params};
 use tokio::fs::File;
 use tokio::time::sleep;
 
+use super::Sqlite;
+use super::executor::PooledReader;
 use super::failure::{ErrorContext, SqliteError, is_damage};
 use super::load::load;
 use super::maintenance::Maintenance;
 use super::open::{self, Options};
+use super::readers::Readers;
 use super::schema::{self, APPLICATION_ID};
 use super::tools::{on_thread, read};
 use super::write_state::WriteState;
+use crate::maintenance::status::AccessChanges;
+use crate::sql::executor::SqlReads;
 use crate::sql::migrations::refuse_newer;
-use crate::sql::tables;
+use crate::sql::{carry_over, tables};
 
 /// The number of ids skipped on restore. It exceeds what a server assigns between a backup and the
 /// loss of its database.
@@ -191,6 +197,32 @@ pub async fn validate(copy: &Options) -> Result<(), StoreError> {
 /// assigned after the backup, and none of these may be reused with another meaning.
 pub async fn prepare_restored(copy: &Path) -> Result<(), StoreError> {
     on_thread(&Options::new(copy), skip_assigned_numbers).await
+}
+
+/// Changes the access in a prepared copy to that in the replaced database, which is only read.
+pub async fn carry_over(replaced: &Options, copy: &Path) -> Result<AccessChanges, StoreError> {
+    let context = ErrorContext::new(&replaced.path, replaced.watch.clone());
+    let readers = Arc::new(Readers::start(replaced.clone(), context.clone())?);
+    let reads = SqlReads(Box::new(PooledReader {
+        readers: readers.clone(),
+        context,
+    }));
+    let options = Options {
+        full_text: replaced.full_text,
+        ..Options::new(copy)
+    };
+    let store = Sqlite::open(options).await?;
+    let reads = may_exist(&replaced.path).then_some(&reads);
+    let reads = reads.ok_or_else(|| carry_over::unusable("there is none"));
+    let changes = carry_over::carry_over(reads, &store.sql, &store).await;
+    readers.close().await;
+    store.close().await;
+    // Only the file itself is moved into place.
+    if may_have_content(&open::suffixed(copy, "-wal")) {
+        let why = format!("failed to checkpoint {}: check its disk", copy.display());
+        return Err(StoreError::Unavailable(why));
+    }
+    changes
 }
 
 fn skip_assigned_numbers(options: &Options, named: &ErrorContext) -> Result<(), StoreError> {

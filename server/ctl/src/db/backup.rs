@@ -10,12 +10,15 @@ use meerkat_backends::maintenance::backup::{
     ArchiveError, Backup, BackupContents, BackupError, CONFIGURATION, Destination, FileTotals,
     Source, manual,
 };
+use meerkat_backends::maintenance::status::AccessChanges;
 use meerkat_membership::ClusterDirectory;
 
 use super::execute::Outcome;
 use super::is_stream;
 
 const BUFFER_BYTES: usize = 256 << 10;
+/// The names that the text shows for each kind of change. JSON has all.
+const SHOWN_NAMES: usize = 20;
 
 /// Writes a backup to a new directory, or to standard output.
 pub async fn save(
@@ -70,6 +73,7 @@ pub async fn restore(
     config_file: Option<&Path>,
     folder: &Path,
     replace: bool,
+    exact: bool,
 ) -> Result<Outcome, BackupError> {
     let mut input = BufReader::with_capacity(BUFFER_BYTES, io::stdin());
     let source = if is_stream(folder) {
@@ -78,21 +82,49 @@ pub async fn restore(
         Source::Directory(folder)
     };
     let was_clustered = ClusterDirectory::of(data_dir).path().exists();
-    let contents = backup.restore(source, replace).await?;
+    let (contents, access) = backup.restore(source, replace, exact).await?;
     let next = if was_clustered {
         "Empty the data directories of the cluster's other nodes, and then start all nodes."
     } else {
         "Start the server."
     };
-    let warning = "Warning: API tokens that were revoked after the backup are valid again, as are \
-                   old passwords; check `meerkatctl token list` after the start.";
     let note = configuration_note(folder, config_file).unwrap_or_default();
     let message = format!(
-        "Restored {} from {}. {warning} {note}{next}",
+        "Restored {} from {}. {note}{next}",
         data_dir.display(),
         name(folder)
     );
-    Ok(outcome(&contents, true, message))
+    let mut outcome = outcome(&contents, true, message);
+    let last = outcome.lines.pop();
+    outcome
+        .lines
+        .extend(access_lines(&access).into_iter().chain(last));
+    outcome.result["access"] = serde_json::json!(access);
+    Ok(outcome)
+}
+
+/// Describes how the access differs from that in the backup. An exact restore has no changes.
+pub(super) fn access_lines(access: &Option<AccessChanges>) -> Vec<String> {
+    let Some(access) = access else {
+        return vec![
+            "The tokens, passwords and bans are exactly those of the new database.".into(),
+        ];
+    };
+    let mut lines = vec![match &access.not_carried_over {
+        None if access.changes.is_empty() => "No access has changed since the backup.".to_owned(),
+        None => "Carried over from the replaced database:".to_owned(),
+        Some(why) => format!(
+            "The replaced database cannot be used ({why}), so passwords and bans may be outdated, \
+             and any API tokens are suspended. Once the server runs, check `meerkatctl token \
+             list`, and run `meerkatctl token resume`."
+        ),
+    }];
+    for (kind, names) in &access.changes {
+        let mut shown = Vec::from_iter(names.iter().take(SHOWN_NAMES).map(String::as_str));
+        shown.extend((names.len() > SHOWN_NAMES).then_some("..."));
+        lines.push(format!("  {kind} ({}): {}", names.len(), shown.join(", ")));
+    }
+    lines
 }
 
 /// Returns a sentence if the backup has another configuration than this installation.

@@ -70,7 +70,9 @@ impl DatabaseCommand {
             DatabaseCommand::Check(_) => {
                 status::check(backend, socket).await?.of("checked", backend)
             }
-            DatabaseCommand::Accept(_) => status::accept(backend).await?,
+            DatabaseCommand::Accept {
+                replaced, exact, ..
+            } => status::accept(backend, replaced.as_deref(), exact).await?,
             DatabaseCommand::Copy {
                 from: CopySource::Sqlite,
                 to: CopyDestination::Postgres,
@@ -86,10 +88,11 @@ impl DatabaseCommand {
             DatabaseCommand::Restore {
                 folder,
                 replace,
+                exact,
                 place,
             } => {
                 let (backup, file) = (backend.backup()?, place.config_file());
-                backup::restore(backup, data_dir, file.as_deref(), &folder, replace)
+                backup::restore(backup, data_dir, file.as_deref(), &folder, replace, exact)
                     .await?
                     .of("target", backend)
             }

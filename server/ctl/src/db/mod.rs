@@ -35,8 +35,18 @@ pub enum DatabaseCommand {
     /// there are no problems, 1 otherwise
     Check(ConfigArgs),
     /// Accept a PostgreSQL database that intentionally replaced the previous one, for example after
-    /// pg_upgrade or a restore
-    Accept(ConfigArgs),
+    /// pg_upgrade or a restore. Without an option, its API tokens are suspended
+    Accept {
+        /// The name or URL of the previous database, whose revocations, passwords and bans are
+        /// carried over
+        #[arg(long, value_name = "DATABASE")]
+        replaced: Option<String>,
+        /// Change nothing in the database: if it lacks no write, or after a break-in
+        #[arg(long, conflicts_with = "replaced")]
+        exact: bool,
+        #[command(flatten)]
+        place: ConfigArgs,
+    },
     /// Copy all data into an empty database of another type; an interrupted copy resumes when run
     /// again
     Copy {
@@ -61,13 +71,17 @@ pub enum DatabaseCommand {
         #[command(flatten)]
         place: ConfigArgs,
     },
-    /// Restore an SQLite backup while the server is stopped
+    /// Restore an SQLite backup while the server is stopped. The revocations, passwords and bans of
+    /// the replaced database are carried over; without one, the API tokens are suspended
     Restore {
         /// The directory that `db backup` created; or - to read a tar archive from standard input
         folder: PathBuf,
         /// Restore over existing data; the old database is kept with the suffix .replaced
         #[arg(long)]
         replace: bool,
+        /// Restore exactly the backup, with its tokens and passwords: for a move, or after a break-in
+        #[arg(long)]
+        exact: bool,
         #[command(flatten)]
         place: ConfigArgs,
     },
@@ -95,7 +109,7 @@ impl DatabaseCommand {
             DatabaseCommand::Status(_) => "status",
             DatabaseCommand::Migrate { .. } => "migrate",
             DatabaseCommand::Check(_) => "check",
-            DatabaseCommand::Accept(_) => "accept",
+            DatabaseCommand::Accept { .. } => "accept",
             DatabaseCommand::Copy { .. } => "copy",
             DatabaseCommand::Backup { .. } => "backup",
             DatabaseCommand::Restore { .. } => "restore",
@@ -108,7 +122,7 @@ impl DatabaseCommand {
             DatabaseCommand::Status(place)
             | DatabaseCommand::Migrate { place, .. }
             | DatabaseCommand::Check(place)
-            | DatabaseCommand::Accept(place)
+            | DatabaseCommand::Accept { place, .. }
             | DatabaseCommand::ForgetCluster(place)
             | DatabaseCommand::Copy { place, .. }
             | DatabaseCommand::Backup { place, .. }
@@ -121,7 +135,7 @@ impl DatabaseCommand {
             DatabaseCommand::Status(place)
             | DatabaseCommand::Migrate { place, .. }
             | DatabaseCommand::Check(place)
-            | DatabaseCommand::Accept(place)
+            | DatabaseCommand::Accept { place, .. }
             | DatabaseCommand::ForgetCluster(place)
             | DatabaseCommand::Copy { place, .. }
             | DatabaseCommand::Backup { place, .. }

@@ -76,7 +76,11 @@ pub async fn check(backend: &dyn Backend, socket: Option<&Path>) -> Result<Outco
 }
 
 /// Accepts a database that replaced the previous one.
-pub async fn accept(backend: &dyn Backend) -> Result<Outcome, StoreError> {
+pub async fn accept(
+    backend: &dyn Backend,
+    replaced: Option<&str>,
+    exact: bool,
+) -> Result<Outcome, StoreError> {
     let database = backend.accept().await?;
     let AcceptedDatabase {
         host,
@@ -90,7 +94,15 @@ pub async fn accept(backend: &dyn Backend) -> Result<Outcome, StoreError> {
         ),
         "All nodes now refuse the previous database. Running nodes need no restart.".to_owned(),
     ];
-    Ok(Outcome::new(&database, lines))
+    let access = if exact {
+        None
+    } else {
+        Some(backend.carry_over(replaced).await?)
+    };
+    let mut outcome = Outcome::new(&database, lines);
+    outcome.lines.extend(super::backup::access_lines(&access));
+    outcome.result["access"] = serde_json::json!(access);
+    Ok(outcome)
 }
 
 fn status_lines(status: &DatabaseStatus) -> Vec<String> {

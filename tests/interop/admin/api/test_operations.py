@@ -1,5 +1,4 @@
 """The API behind a proxy, without a quorum, and around a restart or a restore."""
-import subprocess
 import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, closing
@@ -61,14 +60,3 @@ def test_a_restart_is_refused_if_a_file_is_unreadable(start_server, tmp_path):
     assert (response.status, response.json["code"]) == (400, "badConfiguration")
     assert response.json["message"].startswith("modules.filter.ca: cannot read")
     assert server.call("server/status")["statusCode"] == "RUNNING"
-
-
-@pytest.mark.long
-def test_a_restore_warns_of_revoked_tokens(start_server, tmp_path):
-    server = start_server()
-    backup = tmp_path / "backup"
-    subprocess.run(server.offline_command("db", "backup", backup), check=True, timeout=http.TIMEOUT)
-    server.stop()
-    restore = server.offline_command("db", "restore", "--replace", backup)
-    output = subprocess.check_output(restore, text=True, timeout=http.TIMEOUT)
-    assert "revoked after the backup are valid again" in output and "meerkatctl token list" in output

@@ -21,6 +21,7 @@ use std::path::Path;
 use futures_util::future::LocalBoxFuture;
 use serde::Serialize;
 
+use super::status::AccessChanges;
 pub use error::{ArchiveError, BackupError, CopyError};
 #[cfg(feature = "sqlite")]
 pub(crate) use local::LocalData;
@@ -53,13 +54,18 @@ pub trait Backup {
     ) -> LocalBoxFuture<'a, Result<Option<BackupContents>, BackupError>>;
 
     /// Restores a backup while the server is stopped. With `replace`, an existing database is
-    /// renamed and existing files are kept. Without it, existing data is an error.
+    /// renamed and existing files are kept. Without it, existing data is an error. Unless it is
+    /// `exact`, the access that has ended since the backup stays ended.
     fn restore<'a>(
         &'a self,
         source: Source<'a>,
         replace: bool,
-    ) -> LocalBoxFuture<'a, Result<BackupContents, BackupError>>;
+        exact: bool,
+    ) -> LocalBoxFuture<'a, Result<Restored, BackupError>>;
 }
+
+/// The contents of a restored backup, and its changes unless the restore was exact.
+pub type Restored = (BackupContents, Option<AccessChanges>);
 
 /// The place to write a backup to.
 pub enum Destination<'a> {

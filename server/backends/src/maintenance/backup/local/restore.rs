@@ -9,7 +9,8 @@ use meerkat_config::permissions::TOKEN_KEY_FILE;
 use super::copying::{self, ScratchDir, Transfer, chown_like, copy_dir, is_empty, sync_dirs};
 use super::{LocalData, archive};
 use crate::maintenance::backup::{
-    BackupContents, BackupError, COLD, CopyError, DATABASE, FileTotals, Source, TLS, UPLOADS,
+    BackupContents, BackupError, COLD, CopyError, DATABASE, FileTotals, Restored, Source, TLS,
+    UPLOADS,
 };
 use crate::sqlite::{self, backup as database, suffixed};
 
@@ -28,6 +29,8 @@ struct Target<'a> {
     /// The destination of each directory, by its name in the backup.
     folders: [(&'static str, PathBuf); 3],
     replace: bool,
+    /// The replaced database, unless the restore is exact.
+    carried_from: Option<&'a sqlite::Options>,
 }
 
 impl LocalData {
@@ -36,7 +39,8 @@ impl LocalData {
         &self,
         source: Source<'_>,
         replace: bool,
-    ) -> Result<BackupContents, BackupError> {
+        exact: bool,
+    ) -> Result<Restored, BackupError> {
         let data_dir = self.data_dir.as_path();
         let target = Target {
             data_dir,
@@ -47,6 +51,7 @@ impl LocalData {
                 (TLS, data_dir.join(TLS)),
             ],
             replace,
+            carried_from: (!exact).then_some(&self.database),
         };
         if let Source::Directory(folder) = &source
             && !folder
@@ -70,7 +75,7 @@ impl LocalData {
 
 impl Target<'_> {
     /// Restores the database last, because a server uses none of the other files without it.
-    async fn restore(&self, source: Source<'_>) -> Result<BackupContents, BackupError> {
+    async fn restore(&self, source: Source<'_>) -> Result<Restored, BackupError> {
         let mut database_files = DATABASE_FILES
             .iter()
             .map(|suffix| suffixed(&self.database, suffix));
@@ -96,6 +101,10 @@ impl Target<'_> {
         database::copy(&from, &copy.path).await?;
         database::prepare_restored(&copy.path).await?;
         let accounts = database::accounts(&copy).await?;
+        let access = match self.carried_from {
+            Some(replaced) => Some(database::carry_over(replaced, &copy.path).await?),
+            None => None,
+        };
         let bytes = copying::finish_file(&copy.path)?;
         let [uploads, cold, tls] = self.copy_files(&folders, transfer).inspect_err(|_| {
             let new = folders.iter().flatten().filter(|folder| folder.was_empty);
@@ -107,13 +116,14 @@ impl Target<'_> {
             self.replace_seal_key(&folder.join(TLS).join(SEAL_KEY))?;
         }
         copying::rename(&copy.path, &self.database)?;
-        Ok(BackupContents {
+        let contents = BackupContents {
             accounts,
             bytes,
             uploads,
             cold,
             tls,
-        })
+        };
+        Ok((contents, access))
     }
 
     fn dirs_to_restore(&self, backup: &Path) -> Result<[Option<RestoredDir>; 3], BackupError> {
