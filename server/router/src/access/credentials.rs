@@ -10,6 +10,11 @@ use serde::{Deserialize, Serialize};
 
 use crate::session::End;
 
+/// The prefix of a browser session's ID.
+pub const BROWSER_SESSION: &str = "browser/";
+/// The prefix of the web client's resources.
+pub const WEB_RESOURCE: &str = "converse.js-";
+
 /// The state of an account at a login. It contains no secret. A session without a client, and that
 /// of an anonymous user, has the default. Its JSON is part of a session's snapshot.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -33,6 +38,14 @@ pub struct Credentials {
     /// The certificate with which the client has logged in.
     #[serde(with = "certificate")]
     pub certificate: Option<Arc<ClientCertificate>>,
+}
+
+impl Credentials {
+    /// Returns whether the login is based on a browser session. Any script on the site's origin can
+    /// obtain such a login, so it has no administrator's rights.
+    pub fn is_from_browser(&self) -> bool {
+        (self.issued.as_deref()).is_some_and(|id| id.starts_with(BROWSER_SESSION))
+    }
 }
 
 /// The hash of a salt, which is smaller than the salt. It can be short, because the server

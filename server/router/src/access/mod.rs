@@ -30,7 +30,9 @@ use crate::storable::is_queued;
 use crate::{Handled, Router};
 use contact::ClusterContact;
 pub(crate) use contact::{CHECK_INTERVAL as CONTACT_INTERVAL, check_contact};
-pub use credentials::{Credentials, Denial, DeviceLogin, SaltDigest, Stage};
+pub use credentials::{
+    BROWSER_SESSION, Credentials, Denial, DeviceLogin, SaltDigest, Stage, WEB_RESOURCE,
+};
 pub use ending::ClosedSessions;
 pub(crate) use ending::handle_verification;
 

@@ -72,10 +72,11 @@ impl Iq<'_> {
             .filter(|account| !account.is_guest())
     }
 
-    /// Returns whether the requester is a local session of an admin. Remote servers and components
-    /// cannot act as an admin.
+    /// Returns whether the requester is a local session of an admin. Remote servers, components and
+    /// logins that are based on a browser session cannot act as an admin.
     pub fn is_from_admin(&self, config: &Config) -> bool {
-        self.session.is_some() && config.general.admins.contains(&self.from.bare())
+        config.general.admins.contains(&self.from.bare())
+            && (self.session).is_some_and(|session| !session.credentials().is_from_browser())
     }
 
     /// Fails with `not-allowed` for an IQ set. For read-only namespaces.

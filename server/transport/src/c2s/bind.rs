@@ -8,7 +8,7 @@ use cluster::{AccountSessions, ClusterError};
 use meerkat_base::random::random_id;
 use meerkat_base::task::Task;
 use meerkat_config::{Config, Conflict};
-use meerkat_router::access::{Credentials, Denial, Stage};
+use meerkat_router::access::{Credentials, Denial, Stage, WEB_RESOURCE};
 use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::observer::is_observer;
 use meerkat_router::session::{ClientConnection, End, MailboxBounds, Session};
@@ -100,7 +100,18 @@ async fn open(
         return Err(StanzaError::not_allowed().with_text("this account may not log in"));
     }
     let entries = router.cluster().find(&account.jid);
-    let jid = resolve_conflict(wanted, by_server, config.c2s.conflict, &entries)?;
+    let mut jid = resolve_conflict(wanted, by_server, config.c2s.conflict, &entries)?;
+    // A room on another node knows only the resource, and must not take this session for an
+    // administrator's. The server may override a resource (RFC 6120 section 7.7.1).
+    if credentials.is_from_browser()
+        && config.general.admins.contains(&account.jid)
+        && !jid
+            .resource()
+            .is_some_and(|it| it.starts_with(WEB_RESOURCE))
+    {
+        jid = (jid.with_resource(&format!("{WEB_RESOURCE}{}", random_id())))
+            .map_err(|_| StanzaError::new(Condition::BadRequest))?;
+    }
     enforce_session_limit(
         router,
         config.limits.sessions_per_account as usize,

@@ -6,6 +6,7 @@ from urllib.parse import parse_qs, urlsplit
 import pytest
 from meerkat_tests.server import ADMIN, DOMAIN, OTHER_DOMAIN, Account, Server, unique
 from meerkat_tests.waiting import eventually
+from meerkat_tests.xmpp import StanzaError
 from support.clusters import start_cluster, storage
 from support.logins import bearer, condition, finding, gajim, logged, logs_in, output_of, tokio_xmpp
 from support.openid import CLIENT_SECRET, Provider, Visitor, user
@@ -80,6 +81,37 @@ def test_app_password_works_with_channel_binding(site):
     _, second = visitor.create_password("Second")
     with tokio_xmpp(second):
         eventually(has_session, "a session with channel binding")
+
+
+def test_web_client_has_no_rights_of_an_administrator(tmp_path, log_in):
+    def refusal(session, payload, to):
+        try:
+            session.set(payload, to)
+        except StanzaError as error:
+            return str(error)
+
+    provider, room = Provider(tmp_path / "provider"), f"hall@conference.{DOMAIN}"
+    settings = {"auth": provider.settings(), "modules": {"muc": {"admins_manage_rooms": True}}}
+    with Server(tmp_path / "server", settings) as server, provider.serving(server):
+        server.call("account/approveSignIn", user=ADMIN)
+        visitor = signed_in(server, ADMIN.partition("@")[0])
+        web, app = log_in(Account(server, **visitor.get("credentials").json), "web"), log_in(visitor.create_password()[1])
+        status = "<command xmlns='http://jabber.org/protocol/commands' node='server#status' action='execute'/>"
+        assert "forbidden" in refusal(web, status, DOMAIN) and not refusal(app, status, DOMAIN)
+
+        server.call("muc/createInstantRoom", room=room, owner=signed_in(server).get("details").json["jid"])
+        ban = "<query xmlns='http://jabber.org/protocol/muc#admin'><item jid='tybalt@example.org' affiliation='outcast'/></query>"
+        assert refusal(web, ban, room)
+        for session in (web, app):
+            session.join(room, "Prince")
+            assert refusal(web, ban, room)
+        assert not refusal(app, ban, room)
+        closed = f"vault@conference.{DOMAIN}"
+        server.call("muc/createInstantRoom", room=closed, owner=signed_in(server).get("details").json["jid"])
+        server.call("muc/changeRoomConfiguration", room=closed, set=["membersonly=1"])
+        app.join(closed, "Prince")
+        with pytest.raises(StanzaError, match="registration-required"):
+            web.join(closed, "Prince")
 
 
 def test_passwords_are_limited(site):

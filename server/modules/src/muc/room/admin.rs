@@ -393,7 +393,7 @@ impl Room {
     }
 
     pub(super) fn apply_affiliation(&mut self, mut occupant: Occupant, note: PresenceDetails) {
-        let affiliation = self.acting_affiliation(&occupant.account());
+        let affiliation = self.occupant_affiliation(&occupant);
         let config = &self.record.config;
         // A moderator who becomes a member keeps the moderator role.
         let min = if affiliation >= occupant.affiliation {

@@ -71,8 +71,8 @@ impl Room {
                 .any(|known| known == occupant_session)
         });
         if !is_rejoin {
-            self.check_entry(&account, &address)?;
-            self.check_newcomer(&account, &address, x)?;
+            self.check_entry(&occupant_session.jid, &address)?;
+            self.check_newcomer(&occupant_session.jid, &address, x)?;
         }
         let has_password = self.has_password(x);
         if has_password {
@@ -201,8 +201,9 @@ impl Room {
     }
 
     /// Checks the conditions that apply on joining and for as long as the user stays in the room.
-    fn check_entry(&self, account: &BareJid, address: &Jid) -> Result<(), StanzaError> {
-        match self.acting_affiliation(account) {
+    fn check_entry(&self, session: &Jid, address: &Jid) -> Result<(), StanzaError> {
+        let account = &session.bare();
+        match self.acting_affiliation(session) {
             Affiliation::Owner => {}
             _ if self.record.locked_until > 0 => {
                 return Err(StanzaError::item_not_found()
@@ -240,19 +241,14 @@ impl Room {
         }
     }
 
-    fn check_newcomer(
-        &self,
-        account: &BareJid,
-        address: &Jid,
-        x: &Element,
-    ) -> Result<(), StanzaError> {
+    fn check_newcomer(&self, session: &Jid, address: &Jid, x: &Element) -> Result<(), StanzaError> {
         let is_open = self.record.config.password.is_empty() || self.has_password(x);
-        if !is_open && !self.is_server_admin(account) {
+        if !is_open && !self.is_server_admin(session) {
             return Err(
                 StanzaError::not_authorized().with_text("the room's password is missing or wrong")
             );
         }
-        self.check_capacity(account, address)
+        self.check_capacity(&session.bare(), address)
     }
 
     /// Returns whether the room has a password, and a join's `<x/>` contains it.
@@ -271,7 +267,7 @@ impl Room {
     ) -> Result<(), StanzaError> {
         let config = &self.record.config;
         let max = config.occupant_limit(&self.config().modules.muc) as usize;
-        let beyond = if self.acting_affiliation(account) >= Affiliation::Admin {
+        let beyond = if self.acting_affiliation(&account.jid()) >= Affiliation::Admin {
             EXTRA_ADMIN_OCCUPANTS
         } else {
             0
@@ -299,9 +295,7 @@ impl Room {
         role: Role,
     ) {
         if self.occupant_sessions.contains_key(&occupant_session.jid)
-            || self
-                .check_entry(&occupant_session.jid.bare(), address)
-                .is_err()
+            || self.check_entry(&occupant_session.jid, address).is_err()
         {
             return;
         }

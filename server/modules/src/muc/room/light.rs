@@ -129,7 +129,7 @@ impl Room {
                 .with_resource(account.as_str())
                 .ok()
                 .filter(|_| self.is_light)?,
-            account,
+            &account.jid(),
             &self.occupant_id(account, None),
         );
         member.sessions.push((

@@ -162,7 +162,7 @@ impl Room {
     /// The membership of a whole domain does not count, because no user's reach was checked for it.
     async fn is_outsider(&self, user: &BareJid) -> Result<bool, StoreError> {
         Ok(self.own_affiliation(user) < Affiliation::Member
-            && !self.is_server_admin(user)
+            && !self.is_server_admin(&user.jid())
             && self.is_beyond_owners(user).await?)
     }
 }

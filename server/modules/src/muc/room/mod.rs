@@ -359,12 +359,20 @@ impl Room {
             .cloned();
         let (affiliation, role) = match &occupant {
             _ if is_operator => (Affiliation::Owner, Role::Moderator),
+            // The web client may share its nick with an administrator's app.
+            Some(occupant)
+                if self.is_from_browser(&jid)
+                    && occupant.affiliation > self.acting_affiliation(&jid) =>
+            {
+                let own = self.acting_affiliation(&jid);
+                (own, own.default_role(self.record.config.moderated))
+            }
             Some(occupant) => (occupant.affiliation, occupant.role),
             // A component can send with an administrator's JID, but has no session.
             None if request.from.session().is_none() => {
                 (self.affiliation_of(&jid.bare()), Role::None)
             }
-            None => (self.acting_affiliation(&jid.bare()), Role::None),
+            None => (self.acting_affiliation(&jid), Role::None),
         };
         Actor {
             jid,

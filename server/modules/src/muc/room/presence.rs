@@ -7,7 +7,7 @@ use tokio::time::Instant;
 use xmpp_core::{BareJid, Condition, Jid, Kind, Stanza, StanzaError};
 
 use super::{Actor, Room, Voice};
-use crate::muc::affiliation::Role;
+use crate::muc::affiliation::{Affiliation, Role};
 use crate::muc::nick;
 use crate::muc::occupant::{Occupant, OccupantSession, PresenceDetails, without_forged};
 use crate::muc::wire::{Entry, Joiner, Outcome, Reply};
@@ -29,8 +29,12 @@ impl Room {
     ) -> Occupant {
         let mut occupant = match self.occupants.get(&nick::key_of(address)) {
             Some(known) => Occupant::clone(known),
-            None => self.new_occupant(address.clone(), &occupant_session.jid.bare(), id),
+            None => self.new_occupant(address.clone(), &occupant_session.jid, id),
         };
+        // The web client may have taken the nick first.
+        if self.is_server_admin(&occupant_session.jid) {
+            (occupant.affiliation, occupant.role) = (Affiliation::Owner, Role::Moderator);
+        }
         occupant
             .sessions
             .retain(|(other, _)| other.jid != occupant_session.jid);
@@ -41,8 +45,8 @@ impl Room {
     }
 
     /// Returns a new occupant that has no session yet.
-    pub(super) fn new_occupant(&self, address: Jid, account: &BareJid, id: &str) -> Occupant {
-        let affiliation = self.acting_affiliation(account);
+    pub(super) fn new_occupant(&self, address: Jid, session: &Jid, id: &str) -> Occupant {
+        let (account, affiliation) = (&session.bare(), self.acting_affiliation(session));
         let role = match self.voices.get(account) {
             Some(Voice::Revoked) => Role::Visitor,
             Some(Voice::Granted(holder)) if holder == id => Role::Participant,

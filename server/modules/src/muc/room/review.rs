@@ -19,7 +19,7 @@ impl Room {
     pub(super) fn review_occupants(&mut self) {
         self.reviews = self.rooms.reviews();
         for occupant in self.occupants.values().cloned().collect::<Vec<_>>() {
-            let is_owner = self.acting_affiliation(&occupant.account()) == Affiliation::Owner;
+            let is_owner = self.occupant_affiliation(&occupant) == Affiliation::Owner;
             let was_owner = occupant.affiliation == Affiliation::Owner;
             if !self
                 .router

@@ -1,28 +1,50 @@
 //! `modules.muc.admins_manage_rooms`: the server's administrators act as owners of every room. The
 //! right is never stored, so it ends with the setting. Its use is audited.
 
+use meerkat_router::access::WEB_RESOURCE;
 use meerkat_router::hooks::audit::AuditedAction;
-use xmpp_core::{BareJid, Kind, Stanza, Type, ns};
+use xmpp_core::{Jid, Kind, Stanza, Type, ns};
 
 use super::{Actor, FASTENING, Room};
 use crate::muc::affiliation::Affiliation;
+use crate::muc::occupant::Occupant;
 
 impl Room {
-    /// Returns the affiliation with which an account acts in the room.
-    pub(super) fn acting_affiliation(&self, account: &BareJid) -> Affiliation {
-        if self.is_server_admin(account) {
+    /// Returns the affiliation with which a session acts in the room.
+    pub(super) fn acting_affiliation(&self, session: &Jid) -> Affiliation {
+        if self.is_server_admin(session) {
             Affiliation::Owner
         } else {
-            self.affiliation_of(account)
+            self.affiliation_of(&session.bare())
         }
     }
 
-    pub(super) fn is_server_admin(&self, account: &BareJid) -> bool {
+    /// Returns the affiliation that the room shows for an occupant.
+    pub(super) fn occupant_affiliation(&self, occupant: &Occupant) -> Affiliation {
+        if (occupant.occupant_sessions()).any(|session| self.is_server_admin(&session.jid)) {
+            Affiliation::Owner
+        } else {
+            self.affiliation_of(&occupant.account())
+        }
+    }
+
+    pub(super) fn is_server_admin(&self, session: &Jid) -> bool {
         let config = self.rooms.config.load();
         config.modules.muc.admins_manage_rooms
             && !self.is_light
-            && config.general.admins.contains(account)
-            && self.router.is_served(account.domain())
+            && config.general.admins.contains(&session.bare())
+            && self.router.is_served(session.domain())
+            && !self.is_from_browser(session)
+    }
+
+    /// Returns whether a session is the web client's, whose login is based on a browser session.
+    pub(super) fn is_from_browser(&self, session: &Jid) -> bool {
+        (session.resource()).is_some_and(|resource| resource.starts_with(WEB_RESOURCE))
+            && self
+                .rooms
+                .config
+                .load()
+                .uses_single_sign_on(&session.bare())
     }
 
     /// Describes a request for the audit log, if it relies on that right.

@@ -13,7 +13,7 @@ use crate::sealed::Sealed;
 
 /// The prefixes of the IDs of issued credentials.
 pub const PASSWORD: &str = "password/";
-pub const BROWSER: &str = "browser/";
+pub const BROWSER: &str = meerkat_router::access::BROWSER_SESSION;
 
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
