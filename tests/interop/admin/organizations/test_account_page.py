@@ -20,6 +20,17 @@ def test_user_sees_and_revokes_only_own_devices(server, log_in):
     other.sync()
 
 
+def test_request_for_another_account_is_refused(server):
+    shown, juliet, visitor = server.account(), server.account(), Visitor(server)
+    visitor.post("login", user=juliet.jid, password=juliet.password)
+    fields = {"name": "Paris", "id": "session/desk", "password": juliet.password, "new": "another password"}
+    for path in ("name", "password", "passwords", "revoke", "export", "delete"):
+        assert visitor.post(f"{path}?account={shown.jid}", **fields).status == 401
+    assert [visitor.get(f"{path}?account={shown.jid}").status for path in ("details", "credentials")] == [401, 401]
+    assert visitor.post(f"logout?account={shown.jid}").status == 200
+    assert visitor.get(f"details?account={juliet.jid}").json["name"] == ""
+
+
 def test_password_needs_https_and_is_rate_limited(start_server):
     server = start_server({"auth": {"failed_logins_per_account": 2}})
     juliet, remote = server.account(), Visitor(server)

@@ -80,12 +80,18 @@ export function onSubmit(selector, submit) {
   };
 }
 
+/** @type {(path: string) => string} All tabs share the cookie, so a request names the account that this page shows. */
+export const forAccount = (path) => {
+  const { account } = document.documentElement.dataset;
+  return account ? `${path}?${new URLSearchParams({ account })}` : path;
+};
+
 /** @type {(path: string, body?: object) => Promise<any>} A failure has the key of its text in `error`. */
 export async function request(path, body) {
   const controller = new AbortController();
   setTimeout(() => controller.abort(), TIMEOUT_MS);
   try {
-    return await (await fetch(path, { ...(body && post(body)), signal: controller.signal })).json();
+    return await (await fetch(forAccount(path), { ...(body && post(body)), signal: controller.signal })).json();
   } catch {
     return { error: "unreachable" };
   }

@@ -1,6 +1,6 @@
 // The forms of the account page that change the name and the password, export the data and delete the account.
 
-import { element, find, input, onSubmit, post, request, showError, text } from "./page.js";
+import { element, find, forAccount, input, onSubmit, post, request, showError, text } from "./page.js";
 
 /**
  * @typedef {{jid: string, name: string | null, minPasswordLength: number, inAdmins: boolean,
@@ -113,7 +113,7 @@ function ask({ title, explanation, warning = "", fields, isDangerous = false, pe
 /** @type {(filename: string, proof: object) => Promise<{error?: string}>} An export that breaks off saves no file. */
 async function download(filename, proof) {
   try {
-    const response = await fetch("export", post(proof));
+    const response = await fetch(forAccount("export"), post(proof));
     if (!response.ok) return await response.json();
     const href = URL.createObjectURL(await response.blob());
     element("a", { href, download: filename }).click();

@@ -56,7 +56,10 @@ pub async fn signed_in(visit: &Visit, jid: &BareJid, cookie: &str) -> Answer {
 
 pub async fn sign_out(visit: Visit) -> Answer {
     let mut response = reply(&json!({}));
-    replace_session(&visit, &mut response, None).await?;
+    // The page's account is signed out already, and the cookie is another's.
+    if !(visit.any_session().await).is_ok_and(|session| visit.shows_other_account(&session)) {
+        replace_session(&visit, &mut response, None).await?;
+    }
     Ok(response)
 }
 
@@ -66,7 +69,7 @@ pub async fn replace_session(
     response: &mut Response,
     cookie: Option<&str>,
 ) -> Result<(), SignInError> {
-    match visit.session().await {
+    match visit.any_session().await {
         Ok(session) => _ = revoke_any(visit, session.id.clone(), session).await?,
         Err(SignInError::SignedOut) => {}
         // A local account must be able to sign in while the earlier account's backend is down.

@@ -142,9 +142,23 @@ impl Visit {
             || self.config.auth.plain_without_tls
     }
 
+    /// Returns the browser's session, if it is that of the account that the page shows.
     pub async fn session(&self) -> Result<BrowserSession, SignInError> {
+        let session = self.any_session().await?;
+        if self.shows_other_account(&session) {
+            return Err(SignInError::SignedOut);
+        }
+        Ok(session)
+    }
+
+    pub async fn any_session(&self) -> Result<BrowserSession, SignInError> {
         let cookie = self.cookie(SESSION_COOKIE).ok_or(SignInError::SignedOut)?;
         self.access().browser_session(cookie).await
+    }
+
+    /// All tabs share the cookie, so a page names its account in the parameter `account`.
+    pub fn shows_other_account(&self, session: &BrowserSession) -> bool {
+        (self.parameter("account")).is_some_and(|shown| shown != session.jid.as_str())
     }
 
     /// Runs a sign-in under the limits on failed logins, which count its failure for `account`.
