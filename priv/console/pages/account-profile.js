@@ -68,18 +68,19 @@ function edit(user, { name, fullName, vcard }) {
       vcard && textField("email", t("E-mail address"), { isOptional: true, value: address }),
     ],
     submit: t("Save profile"),
-    async run(value) {
+    async run(value, isChanged) {
       // A stored vCard no longer follows the user's nickname, so one is written only for a change.
-      if (value("email") !== address || value("fullName") !== fullName) {
+      if (isChanged("email") || isChanged("fullName")) {
         // The command replaces the whole vCard, which its owner may have changed since the page loaded.
         const current = await readVcard(user);
         const [first = { tags: ["INTERNET"] }, ...others] = current.email ?? [];
         const userId = value("email").trim();
-        const email = userId ? [{ ...first, userId }, ...others] : others;
-        const formattedName = fullName ? value("fullName").trim() || null : current.formattedName;
+        const edited = userId ? [{ ...first, userId }, ...others] : others;
+        const email = isChanged("email") ? edited : current.email;
+        const formattedName = isChanged("fullName") ? value("fullName").trim() || null : current.formattedName;
         await call("vcard/setVcard", { user, vcard: { ...current, formattedName, email } });
       }
-      if (value("name") !== name) await call("vcard/setDisplayName", { user, name: value("name") });
+      if (isChanged("name")) await call("vcard/setDisplayName", { user, name: value("name") });
       return t("The profile was saved");
     },
   });

@@ -203,11 +203,12 @@ function addMembers({ domain, name, members: present }) {
 }
 
 /** @param {Group} group */
-function changeRoom({ domain, name, room }) {
+function changeRoom({ domain, name, room, roomDestroyed }) {
   ask({
     title: t("Change room"),
     description: t("The members lose the membership that the group gave them in its earlier room."),
     fields: roomFields(room),
+    edits: roomDestroyed ? undefined : ["room", "takeOver"],
     submit: t("Save room"),
     done: t("The group was changed"),
     run: async (value) => call("group/setRoom", {
@@ -225,6 +226,7 @@ function changeReach({ domain, name, reach }) {
     title: t("Change reach"),
     description: t("The change applies at once, also to connected apps and to open invitations."),
     fields: reachField(reach),
+    edits: ["reach"],
     submit: t("Save reach"),
     done: t("The group was changed"),
     run: (value) => call("group/setReach", { domain, name, reach: value("reach") }),

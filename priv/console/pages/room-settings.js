@@ -2,7 +2,7 @@
 
 import { call } from "../lib/api.js";
 import { ask } from "../ui/dialog.js";
-import { checkbox, textField } from "../ui/fields.js";
+import { checkbox, textArea, textField } from "../ui/fields.js";
 import { button, card, facts } from "../ui/parts.js";
 
 const TEXTS = Object.entries({ roomname: "Name", roomdesc: "Description" });
@@ -37,12 +37,17 @@ function edit(room, config) {
   ask({
     title: "Room settings",
     fields: [
-      ...TEXTS.map(([key, name]) => textField(key, name, { isOptional: true, value: config[key] })),
+      ...TEXTS.map(([key, name]) =>
+        (key === "roomdesc" ? textArea : textField)(key, name, { isOptional: true, value: config[key] })),
       ...FLAGS.map(([key, name]) => checkbox(key, name, { isChecked: config[key] === "1" })),
     ],
     submit: "Save",
-    async run(value) {
-      const set = [...TEXTS.map(([key]) => `${key}=${value(key)}`), ...FLAGS.map(([key]) => `${key}=${value(key) ? 1 : 0}`)];
+    edits: [...TEXTS, ...FLAGS].map(([key]) => key),
+    async run(value, isChanged) {
+      const set = [
+        ...TEXTS.filter(([key]) => isChanged(key)).map(([key]) => `${key}=${value(key)}`),
+        ...FLAGS.filter(([key]) => isChanged(key)).map(([key]) => `${key}=${value(key) ? 1 : 0}`),
+      ];
       await call("muc/changeRoomConfiguration", { room, set });
       return "The settings were saved";
     },

@@ -129,6 +129,7 @@ function setAffiliation(room, user, affiliation) {
       textField("user", "Address", { value: user, hint: "An account's JID, or a whole domain." }),
       selectField("affiliation", "Affiliation", AFFILIATIONS, { value: affiliation }),
     ],
+    edits: user ? ["user", "affiliation"] : undefined,
     submit: "Save",
     async run(value) {
       await call("muc/setUserAffiliation", { room, user: value("user").trim(), affiliation: value("affiliation") });

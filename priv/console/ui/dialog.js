@@ -11,7 +11,7 @@ import { button } from "./parts.js";
 import { toast } from "./toast.js";
 
 /** @import { Child } from "../lib/dom.js" */
-/** @import { Values } from "./form.js" */
+/** @import { Changes, Values } from "./form.js" */
 
 /**
  * @typedef {object} Action
@@ -22,7 +22,8 @@ import { toast } from "./toast.js";
  * @property {string} [done] The confirmation on the users' site, in place of the server's English message.
  * @property {boolean} [isDestructive]
  * @property {string} [typeToConfirm] A name that the user must type, for actions that delete data permanently.
- * @property {(value: Values) => Promise<{message: string} | string | (() => void)>} run
+ * @property {string[]} [edits] The fields that show stored values. Saving them unchanged would undo the changes of others.
+ * @property {(value: Values, isChanged: Changes) => Promise<{message: string} | string | (() => void)>} run
  *   Returns the confirmation to show, or a function that is called once the dialog is closed.
  */
 
@@ -30,7 +31,7 @@ import { toast } from "./toast.js";
  * Asks for input or confirmation, runs an action, and reloads the page's data.
  * @param {Action} action
  */
-export function ask({ title, description, fields, submit, done, isDestructive, typeToConfirm, run }) {
+export function ask({ title, description, fields, submit, done, isDestructive, typeToConfirm, edits, run }) {
   const content = [
     description && h("p", {}, description),
     fields,
@@ -41,11 +42,15 @@ export function ask({ title, description, fields, submit, done, isDestructive, t
     submit,
     isDestructive,
     cancel: button(t("Cancel"), () => dialog.close()),
-    async run(value) {
+    async run(value, isChanged) {
+      if (edits && !edits.some(isChanged)) {
+        dialog.close();
+        return refresh();
+      }
       if (typeToConfirm && value("confirmation").trim() !== typeToConfirm) {
         throw new Error(t("The confirmation must be exactly {name}.", { name: typeToConfirm }));
       }
-      const outcome = await run(value).catch((error) => {
+      const outcome = await run(value, isChanged).catch((error) => {
         // Closing the dialog does not cancel the command.
         if (!dialog.open) toast(`${t("{action} failed.", { action: title })} ${messageOf(error)}`, "failed");
         throw error;

@@ -7,12 +7,13 @@ import { failure } from "./parts.js";
 /** @import { Child } from "../lib/dom.js" */
 
 /** @typedef {(name: string) => string} Values */
+/** @typedef {(name: string) => boolean} Changes Tells whether the user has changed a field. */
 
 /**
  * @param {object} options
  * @param {Child} options.content
  * @param {string} options.submit The text of the submit button.
- * @param {(value: Values) => Promise<unknown>} options.run
+ * @param {(value: Values, isChanged: Changes) => Promise<unknown>} options.run
  * @param {boolean} [options.isDestructive]
  * @param {Child} [options.cancel]
  */
@@ -20,6 +21,7 @@ export function form({ content, submit, run, isDestructive, cancel }) {
   const problem = h("div", { class: "problem" });
   const submitButton = h("button", { class: `button ${isDestructive ? "destructive" : "primary"}` }, submit);
   const element = h("form", { class: "form" }, content, problem, h("div", { class: "actions" }, cancel, submitButton));
+  const initial = valuesOf(element);
   // The browser cannot report an invalid field that is collapsed.
   element.addEventListener("invalid", ({ target }) =>
     target instanceof Element && target.closest("details")?.setAttribute("open", ""), true);
@@ -30,7 +32,8 @@ export function form({ content, submit, run, isDestructive, cancel }) {
     submitButton.ariaBusy = "true";
     fill(problem);
     try {
-      await run(valuesOf(element));
+      const value = valuesOf(element);
+      await run(value, (name) => value(name) !== initial(name));
     } catch (error) {
       fill(problem, failure(error));
     } finally {

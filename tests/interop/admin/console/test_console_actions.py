@@ -97,6 +97,34 @@ def test_invitation_is_shown_as_a_qr_code_and_revoked(site, console):
     assert invitation not in site.call("invite/list")
 
 
+def test_forms_keep_what_others_have_changed(site, console):
+    owner, group = site.account("capulet"), unique("children")
+    room = f"{unique('hall')}@conference.{DOMAIN}"
+    site.call("muc/createInstantRoom", room=room, owner=owner.jid)
+    site.call("muc/changeRoomConfiguration", room=room, set=["roomdesc=Two\nlines", "publicroom=1"])
+    console.visit(f"rooms/{room}")
+    console.click("Edit: settings")
+    assert console.evaluate("document.querySelector('[name=roomdesc]').value") == "Two\nlines"
+    site.call("muc/changeRoomConfiguration", room=room, set=["membersonly=1", "publicroom=0"])
+    console.submit("Save", {"Name": "The hall"})
+    config = site.call("muc/getRoomConfig", room=room)["config"]
+    assert [config[key] for key in ("roomname", "roomdesc", "membersonly", "publicroom")] == ["The hall", "Two\nlines", "1", "0"]
+
+    site.call("group/create", domain=DOMAIN, name=group)
+    console.visit(f"groups/{DOMAIN}/{group}")
+    console.click("Change reach")
+    site.call("group/setReach", domain=DOMAIN, name=group, reach="contacts")
+    console.submit("Save reach")
+    console.sees("Contacts only")
+
+    site.call("vcard/setVcard", user=owner.jid, vcard={"formattedName": "Lord Capulet", "nickname": ["Capulet"]})
+    console.visit(f"accounts/{owner.jid}")
+    console.click("Edit: profile")
+    site.call("vcard/setVcard", user=owner.jid, vcard={"formattedName": "Old Capulet", "nickname": ["Capulet"]})
+    console.submit("Save profile", {"E-mail address": "capulet@mail.example"})
+    assert site.call("vcard/getVcard", user=owner.jid)["formattedName"] == "Old Capulet"
+
+
 def test_room_is_created_configured_moderated_and_deleted(site, console, log_in):
     owner, tybalt, name = site.account("capulet"), site.account("tybalt"), unique("ball")
     room = f"{name}@conference.{DOMAIN}"
