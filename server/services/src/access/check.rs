@@ -10,7 +10,7 @@ use meerkat_storage::records::Collection;
 use meerkat_storage::{AccountNumber, StoreError, StoreFut};
 use xmpp_core::BareJid;
 
-use super::Access;
+use super::{Access, web_logins};
 use crate::devices::Devices;
 
 const COLLECTION: &str = "access";
@@ -28,6 +28,10 @@ impl CheckAccess for Access {
             // Another node can miss a new session, so a bind in a cluster reads the credentials again.
             if *router.cluster().nodes() != [router.node()] {
                 self.login_reads.forget(&jid);
+            }
+            let resource = session.jid.resource().unwrap_or_default();
+            if web_logins::is_revoked(&router, session.account, resource).await? {
+                return Ok(Some(Denial::DeviceRevoked));
             }
             self.denial(&jid, &credentials, stage).await
         })

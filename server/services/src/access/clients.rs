@@ -6,7 +6,7 @@ use meerkat_storage::push::PushRecord;
 use meerkat_storage::{AccountNumber, StoreError};
 use xmpp_core::BareJid;
 
-use super::Access;
+use super::{Access, web_logins};
 use crate::devices::Device;
 use crate::devices::push::{self, PushSummary};
 
@@ -76,6 +76,7 @@ impl Access {
             let router = self.router()?;
             let (sessions, resource) = (router.cluster().find(jid), id.strip_prefix(SESSION));
             if let Some(entry) = sessions.iter().find(|it| it.jid.resource() == resource) {
+                web_logins::revoke(&router, owner, resource.unwrap_or_default()).await?;
                 let unregister = |record: &mut PushRecord| {
                     record.remove(|known| Some(known.device.resource.as_str()) == resource)
                 };

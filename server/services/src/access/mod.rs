@@ -11,6 +11,7 @@ mod holdings;
 mod login_reads;
 mod password_version;
 pub mod sign_in;
+pub(crate) mod web_logins;
 
 use std::sync::{Arc, Weak};
 

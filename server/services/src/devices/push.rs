@@ -8,6 +8,8 @@ use meerkat_storage::{AccountNumber, StoreError, WriteResult};
 use parking_lot::Mutex;
 use xmpp_core::{BareJid, Jid};
 
+use crate::access::web_logins;
+
 /// Changes an account's registrations, and refreshes the account cache on all nodes.
 pub async fn change(
     router: &Arc<Router>,
@@ -73,13 +75,11 @@ pub async fn revoke(
     owner: AccountNumber,
     id: &str,
 ) -> Result<bool, StoreError> {
-    if list(router, owner)
-        .await?
-        .iter()
-        .all(|known| known.id != id)
-    {
+    let all = list(router, owner).await?;
+    let Some(registration) = all.iter().find(|known| known.id == id) else {
         return Ok(false);
-    }
+    };
+    web_logins::revoke(router, owner, &registration.resource).await?;
     let remove = |record: &mut PushRecord| record.remove(|known| id_of(known) == id);
     change(router, jid, owner, &remove).await?;
     tracing::info!(%jid, id, "a push registration was revoked");
