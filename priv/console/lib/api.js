@@ -100,6 +100,17 @@ export async function request(path, args) {
 }
 
 /**
+ * Returns a function that runs a command with the present credentials, even after the sign-out.
+ * @param {string} command
+ * @param {Arguments} args
+ * @param {number} timeoutMs
+ */
+export function prepare(command, args, timeoutMs) {
+  const present = authorization;
+  return () => send(command, args, timeoutMs, present);
+}
+
+/**
  * Returns a handler for `catch` that turns refusals with one of the codes into a value.
  * @template Value
  * @param {Value} value
@@ -149,8 +160,7 @@ export function translationOf(error) {
  * @param {Arguments | undefined} args
  * @param {number} timeoutMs
  */
-async function send(path, args, timeoutMs) {
-  const sentWith = authorization;
+async function send(path, args, timeoutMs, sentWith = authorization) {
   const response = await fetch(BASE + path, {
     method: args ? "POST" : "GET",
     headers: { Authorization: sentWith, ...(args && { "Content-Type": "application/json" }) },

@@ -18,14 +18,9 @@ export async function siteSettings() {
 }
 
 /**
- * Ends the web client's login and the browser's session on the site, and returns whether both have ended.
- * @param {string} jid
+ * Loads the module that ends logins on the site. It does not exist on the admin listener.
+ * @returns {Promise<{signOut: (jid: string, onFailure: () => void) => Promise<void>}>}
  */
-export async function signOutOfSite(jid) {
-  // The module belongs to the site, and does not exist on the admin listener.
-  const url = new URL("../account/chat-login.js", location.href);
-  const hasLeftChat = await import(url.href).then(({ endLogin }) => endLogin(jid)).then(() => true, () => false);
-  const options = { method: "POST", headers: { "Content-Type": "application/json" }, body: "{}" };
-  const response = await fetch("../account/logout", { ...options, signal: AbortSignal.timeout(TIMEOUT_MS) }).catch(() => null);
-  return hasLeftChat && Boolean(response?.ok);
+export function loadSiteLogins() {
+  return import(new URL("../account/chat-login.js", location.href).href);
 }

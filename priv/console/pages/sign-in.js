@@ -6,7 +6,7 @@ import { BRAND } from "../lib/site.js";
 import { t } from "../lib/texts.js";
 import { textField } from "../ui/fields.js";
 import { form } from "../ui/form.js";
-import { button, code, failure, notice } from "../ui/parts.js";
+import { code, notice } from "../ui/parts.js";
 
 /**
  * @param {() => void} onSignedIn
@@ -50,12 +50,12 @@ export function signInPage(onSignedIn, problem) {
 
 /**
  * The users' site has its own sign-in, on the account page.
- * @param {unknown} error
+ * @param {HTMLElement[]} content
  */
-export function siteErrorPage(error) {
+export function siteNoticePage(...content) {
   return h("main", { class: "sign-in" },
     h("img", { src: BRAND.logo, alt: "" }),
     h("h1", {}, BRAND.name),
     h("p", {}, t("Administration")),
-    h("div", { class: "card" }, failure(error), button(t("Try again"), () => location.reload(), { kind: "primary" })));
+    h("div", { class: "card" }, ...content));
 }

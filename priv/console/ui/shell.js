@@ -1,19 +1,17 @@
 // The frame around every page: navigation, the caller, and keyboard shortcuts.
 
-import { call } from "../lib/api.js";
 import { fill, h } from "../lib/dom.js";
 import { splitJid } from "../lib/domains.js";
 import { counted } from "../lib/format.js";
 import { currentRoute, href } from "../lib/router.js";
-import { caller, may, ownAccount, signOut } from "../lib/session.js";
-import { BRAND, SITE, signOutOfSite, siteSettings } from "../lib/site.js";
+import { caller, may, ownAccount } from "../lib/session.js";
+import { BRAND, SITE, siteSettings } from "../lib/site.js";
 import { t, translationNote } from "../lib/texts.js";
 import { sections } from "../pages/index.js";
 import { icon } from "./icons.js";
 import { emptyState } from "./loader.js";
 import { card, iconButton, pageHeader, twoLines } from "./parts.js";
 import { currentTheme, switchTheme } from "./theme.js";
-import { toast } from "./toast.js";
 
 /** @import { Route } from "../lib/router.js" */
 
@@ -25,7 +23,7 @@ export function createShell(onSignOut) {
   const sidebar = h("div", { class: "sidebar" },
     h("header", {}, brand, menuButton),
     navigation(),
-    SITE && siteLinks(),
+    SITE && siteLinks(onSignOut),
     SITE ? accountBox() : callerBox(onSignOut));
   const skip = h("button", { class: "button skip", onclick: () => main.focus() }, t("Skip to content"));
   let shown = new AbortController();
@@ -105,15 +103,7 @@ function navigation() {
 /** @param {() => void} onSignOut */
 function callerBox(onSignOut) {
   const { name, role, domains } = caller();
-  const leave = iconButton("signOut", "Sign out", async () => {
-    // The link of `meerkatctl console` may still be in a terminal or in the browser's history.
-    const linkToken = /^token:(console-[0-9a-f]{8})$/.exec(name)?.[1];
-    const revoking = linkToken && call("token/revoke", { name: linkToken });
-    signOut();
-    onSignOut();
-    // If the server is unreachable, the token still expires by itself.
-    await Promise.allSettled([revoking]);
-  });
+  const leave = iconButton("signOut", "Sign out", onSignOut);
   const rights = domains ? `${role}, ${counted(domains.length, "domain")}` : role;
   return h("footer", {}, twoLines(name.replace(/^(token|user):/, ""), rights), themeButton(), leave);
 }
@@ -127,18 +117,15 @@ function themeButton() {
   return element;
 }
 
-function siteLinks() {
+/** @param {() => void} onSignOut */
+function siteLinks(onSignOut) {
   const chat = h("a", { href: "../chat/", hidden: true }, icon("chat"), t("Chat in this browser"));
   void siteSettings().then(({ webClient }) => (chat.hidden = !webClient));
-  const leave = async () => {
-    if (await signOutOfSite(ownAccount())) location.replace("../account/");
-    else toast(t("You could not be signed out. Try again."), "failed");
-  };
   return h("nav", { class: "site-links", "aria-label": BRAND.name },
     h("a", { href: "../" }, icon("home"), t("Home")),
     chat,
     h("a", { href: "../account/" }, icon("person"), t("Your account")),
-    h("button", { type: "button", onclick: leave }, icon("signOut"), t("Sign out")),
+    h("button", { type: "button", onclick: onSignOut }, icon("signOut"), t("Sign out")),
     translationNote() && h("p", { class: "detail" }, translationNote()));
 }
 

@@ -15,9 +15,11 @@ const refresh = () => (loading = loading.then(load).catch(showError));
 
 element("login").onsubmit = async () => {
   session = await post("/login", Object.fromEntries(new FormData(element("login"))));
+  element("login").reset();
   const [username, domain] = session.jid.split("@");
   const xmpp = client({ service: "ws://127.0.0.1:5280/ws-xmpp", domain, username, password: session.token });
-  await xmpp.on("error", showError).on("stanza", refresh).on("online", () => xmpp.send(xml("presence"))).start();
+  xmpp.on("error", showError).on("error", refresh).on("stanza", refresh);
+  await xmpp.on("online", () => xmpp.send(xml("presence"))).start();
   element("login").hidden = true;
   element("chat").hidden = false;
 };
@@ -68,6 +70,8 @@ async function api(/** @type {string} */ query, variables = {}) {
 async function post(/** @type {string} */ url, body = {}) {
   const headers = { "Content-Type": "application/json", Authorization: `Basic ${btoa(`${session.jid}:${session.token}`)}` };
   const response = await fetch(url, { method: "POST", headers, body: JSON.stringify(body) });
+  // The token has expired or was ended. A new page keeps nothing of this user.
+  if (response.status === 401 && !element("chat").hidden) location.reload();
   if (!response.ok) throw new Error(`${url}: ${response.statusText}`);
   return response.json();
 }

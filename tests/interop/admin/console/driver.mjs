@@ -15,13 +15,15 @@ const browser = await puppeteer.launch({
 });
 let page;
 let problems;
+/** The tabs that stay open behind `page`. */
+const others = [];
 
 /** Finds a control as a screen reader does, so every test also checks roles and names. */
 const control = (role, name) => page.locator(`::-p-aria([name=${JSON.stringify(name)}]${role ? `[role="${role}"]` : ""})`);
 
 const METHODS = {
   async open(width, height, scheme, agent, language) {
-    await page?.close();
+    if (!others.includes(page)) await page?.close();
     // A new tab has its own sessionStorage.
     page = await browser.newPage();
     page.setDefaultTimeout(TIMEOUT_MS);
@@ -36,6 +38,12 @@ const METHODS = {
       { name: "prefers-color-scheme", value: scheme },
       { name: "prefers-reduced-motion", value: "reduce" },
     ]);
+  },
+  /** Keeps this tab open when the next one opens, and returns its number. */
+  keepTab: () => others.push(page) - 1,
+  async switchTab(number) {
+    page = others[number];
+    await page.bringToFront();
   },
   goto: (url) => page.goto(url).then(() => null),
   reload: () => page.reload().then(() => null),

@@ -42,6 +42,20 @@ def test_signing_out_ends_the_link(site, browser):
     browser.sees("wrong, expired or revoked")
 
 
+def test_sign_out_without_a_network_is_reported_and_repeated(site, browser):
+    link = site.ctl("console")
+    site.secrets.add(link.partition("#token=")[2])
+    browser.open(link)
+    browser.run("setOffline", True)
+    browser.click("Sign out")
+    browser.sees("the link is still valid")
+    assert browser.evaluate("sessionStorage.length") == 0
+    browser.run("setOffline", False)
+    browser.run("waitFor", "document.querySelector('form') && !document.body.innerText.includes('still valid')")
+    browser.open(link)
+    browser.sees("wrong, expired or revoked")
+
+
 def test_revoked_token_returns_to_the_sign_in_page(site, browser):
     name = unique("temporary")
     browser.sign_in(site, site.call("token/create", name=name, role="manage")["token"])

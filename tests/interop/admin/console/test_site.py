@@ -11,23 +11,11 @@ from meerkat_tests.waiting import eventually
 from support.browser import DESKTOP, PHONE, Browser
 from support.logins import installed, logs_in
 from support.openid import Provider, Visitor
+from support.site import STORED, chat_as, log_out_of_chat, sign_in, url
 
 NAME = "<b>The Capulets"
 BRANDING = {"invites": {"site_name": NAME}, "contact": {"support": ["mailto:nurse@example.com", "javascript:alert(1)"]}}
 PASSWORD = "a password ✓ of Verona"
-# The text of everything that the pages have stored in the browser.
-STORED = """(async () => {
-  const result = (request) => new Promise((resolve) => (request.onsuccess = () => resolve(request.result)));
-  const all = [{ ...localStorage }, { ...sessionStorage }, location.href, history.state];
-  for (const { name } of await indexedDB.databases()) {
-    const database = await result(indexedDB.open(name));
-    for (const store of database.objectStoreNames) {
-      all.push(await result(database.transaction(store).objectStore(store).getAll()));
-    }
-    database.close();
-  }
-  return JSON.stringify(all);
-})()"""
 
 
 @pytest.fixture(scope="module")
@@ -51,17 +39,8 @@ def browser():
         yield running
 
 
-def url(server, path=""):
-    return f"http://127.0.0.1:{server.http_port}/{path}"
-
-
 def page_of(server, link):
     return url(server, f"invite/#{link['uri'].partition('preauth=')[2].partition(';')[0]}")
-
-
-def sign_in(browser, account):
-    browser.fill({"Username": account.user, "Password": account.password})
-    browser.click("Sign in")
 
 
 def logs_in_by_hand(browser, jid, password):
@@ -70,13 +49,6 @@ def logs_in_by_hand(browser, jid, password):
     browser.fill({"Password": password})
     browser.click("Log in")
     browser.run("waitFor", "document.querySelector('converse-roster')")
-
-
-def chat_as(browser, jid):
-    """Follows the link to the web client, which must log in by itself."""
-    browser.click("Chat in this browser", role="link")
-    browser.run("waitFor", "document.querySelector('converse-roster')")
-    assert browser.evaluate("localStorage.getItem('conversejs-session-jid')") == jid
 
 
 def register(browser, server, name, password=PASSWORD, **invitation):
@@ -293,10 +265,7 @@ def test_sign_in_leads_to_the_page_that_asked_for_it(verona, browser, admin):
     browser.run("goto", url(verona, "account/?next=chat"))
     sign_in(browser, admin)
     browser.run("waitFor", "document.querySelector('converse-roster')")
-    browser.evaluate("document.querySelector('.show-profile').click()")
-    for button in (".modal.show .btn-danger", "converse-confirm-modal.show [type=submit]"):
-        browser.run("waitFor", f"document.querySelector('{button}')")
-        browser.evaluate(f"document.querySelector('{button}').click()")
+    log_out_of_chat(browser)
     browser.run("waitFor", "document.querySelector('#converse-login')")
     eventually(lambda: browser.evaluate("fetch('../account/details').then((answer) => answer.status)") == 401, "the sign-out")
 

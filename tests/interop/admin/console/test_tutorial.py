@@ -174,6 +174,7 @@ def test_two_users_chat_and_one_moderates(tutorial, browser):
         print(bob.text())
         log_in(bob, "bob")
         assert "Buy" not in bob.text()
+        assert bob.evaluate("document.querySelector('[name=password]').value") == ""
 
 
 @pytest.mark.long
@@ -217,3 +218,14 @@ def test_a_recovery_ends_the_lockout_of_an_account_without_a_password(tutorial):
     assert status(tutorial.token("bob")) == 429
     tutorial.ctl("account recover --user bob@localhost --external")
     eventually(lambda: status(tutorial.token("bob")) == 200, "a token from after the recovery", TIMEOUT, 0.3)
+
+
+@pytest.mark.long
+def test_the_page_forgets_a_user_whose_access_has_ended(tutorial, browser):
+    browser.open(tutorial.page_url)
+    browser.fill({"Name": "ann", "Password": "ann-demo"})
+    browser.click("Log in")
+    browser.sees("Welcome to the team")
+    tutorial.ctl("account recover --user ann@localhost --external")
+    browser.run("waitFor", "!document.querySelector('#login').hidden && !document.querySelector('li')")
+    browser.problems()

@@ -1,6 +1,8 @@
 // Shows what has access to the signed-in account, revokes it, and creates app passwords.
 
-import { deriveLogin, endLogin, forgetLogin, passLogin, suggestAddress, suggestedAddress } from "./chat-login.js";
+import {
+  announce, deriveLogin, endLogin, forgetLogin, onAnnouncement, passLogin, signOut, suggestAddress, suggestedAddress,
+} from "./chat-login.js";
 import {
   element, find, formatTime, input, linkTo, linkToDomain, onSubmit, ownApp, prepareFields, request, showContacts, showError,
   showHeader, text,
@@ -16,7 +18,8 @@ import { showNotice, showSelfService } from "./self-service.js";
  * @typedef {{id: string, title: string, facts: string[], badge?: string}} Entry
  */
 
-const { provider, baseUrl = "", error: signInError, domain: pageDomain = "" } = document.documentElement.dataset;
+const { dataset } = document.documentElement;
+const { provider, baseUrl = "", error: signInError, domain: pageDomain = "" } = dataset;
 let [domain, hasProvider] = [pageDomain, provider === "true"];
 /** The page that the user has come for: "admin", "chat" or "bosh". */
 let next = new URLSearchParams(location.search).get("next");
@@ -30,6 +33,8 @@ async function load() {
   else if (account.error) showHeader(text("unreachableTitle"), account.error);
   else {
     suggestAddress(account.jid);
+    // Another tab may still show the account whose session this one has replaced.
+    if (!dataset.account) announce();
     if (!goToNext(account)) showAccount(account);
   }
 }
@@ -51,11 +56,9 @@ function goToNext({ jid, admin }) {
 function showSignIn(title, explanation) {
   // A reload must neither repeat the provider's response nor sign the user in again.
   const query = new URLSearchParams({ domain, ...(next && { next }) });
-  chatLogin = undefined;
-  for (const link of document.querySelectorAll("a")) link.onclick = null;
+  forgetAccount();
   history.replaceState(null, "", hasProvider ? `./?stay&${query}` : `./?${query}`);
   showHeader(text(title), explanation);
-  showNewPassword(null);
   find("#provider").setAttribute("href", `login?${query}`);
   find("#domain").textContent = `@${domain}`;
   const [name = "", nameDomain] = suggestedAddress().split("@");
@@ -63,8 +66,27 @@ function showSignIn(title, explanation) {
   find("#provider").hidden = find("#local").hidden = !hasProvider;
   find("#submit").classList.toggle("primary", !hasProvider);
   find(hasProvider ? "#local" : "#signed-out .card").append(find("#sign-in"));
-  find("#signed-in").hidden = true;
   find("#signed-out").hidden = false;
+}
+
+/** Removes everything of the account from the page, for the next person at this browser. */
+function forgetAccount() {
+  chatLogin = undefined;
+  dataset.account = input("own-address").defaultValue = "";
+  showNewPassword(null);
+  for (const link of document.querySelectorAll("a")) link.onclick = null;
+  for (const dialog of document.querySelectorAll("dialog")) dialog.close();
+  for (const form of document.forms) form.reset();
+  const parts = "#devices ul, #browsers ul, #passwords ul, #expiry, #question, #action .muted, .error";
+  for (const part of document.querySelectorAll(parts)) part.replaceChildren();
+  find("#signed-in").hidden = true;
+}
+
+/** The session may have ended in another tab, or on another device. */
+async function checkSession() {
+  const shown = dataset.account;
+  const hasEnded = shown && (await request("details")).error === "signedOut";
+  if (hasEnded && shown === dataset.account) showSignIn("accountTitle", "signedOut");
 }
 
 async function signIn() {
@@ -88,16 +110,15 @@ async function signIn() {
 }
 
 /** @param {string} jid */
-async function signOut(jid) {
-  const { error } = await request("logout", {});
-  if (error) return showHeader(text("unreachableTitle"), error);
-  await endLogin(jid);
+async function endSession(jid) {
+  forgetAccount();
+  find("#status").replaceChildren();
+  await signOut(jid, () => showHeader(text("unreachableTitle"), "signOutRetried"));
   leave("accountTitle", hasProvider ? "signedOutHere" : "signedOut");
 }
 
 /** @type {(title: string, explanation: string) => void} */
 function leave(title, explanation) {
-  input("username").value = "";
   showSignIn(title, explanation);
   find("h1").focus();
 }
@@ -105,6 +126,7 @@ function leave(title, explanation) {
 /** @param {Account} account */
 function showAccount(account) {
   const { jid, passwords, browsers, devices, admin } = account;
+  dataset.account = jid;
   domain = jid.split("@")[1] ?? domain;
   hasProvider = Boolean(passwords) || (domain === pageDomain && provider === "true");
   showHeader(text("accountTitle"), "signedInAs", jid);
@@ -119,7 +141,7 @@ function showAccount(account) {
     };
   }
   find("#admin").hidden = !admin;
-  find("#sign-out").onclick = () => signOut(jid);
+  find("#sign-out").onclick = () => endSession(jid);
   showSelfService(account, !passwords, {
     async onPasswordChanged(changed, password) {
       await forgetLogin(jid);
@@ -127,7 +149,7 @@ function showAccount(account) {
       chatLogin = await deriveLogin(changed, password);
       await load();
     },
-    onDeleted: () => endLogin(jid, { isDeleted: true }).then(() => leave("deletedTitle", "deleted")),
+    onDeleted: () => endLogin(jid).then(() => leave("deletedTitle", "deleted")),
     onSignedOut: () => showSignIn("accountTitle", "signedOut"),
   });
   find("#passwords").hidden = !passwords;
@@ -234,6 +256,11 @@ find("#finish").onclick = () => {
   find("#passwords h2").focus();
   load();
 };
+onAnnouncement((jid) => {
+  if (jid === chatLogin?.jid) chatLogin = undefined;
+  checkSession();
+});
+document.addEventListener("visibilitychange", () => document.hidden || checkSession());
 Object.assign(find("#created a"), { href: ownApp.site, textContent: ownApp.name });
 
 if (!isSecureContext && baseUrl.startsWith("https:")) location.replace(`${baseUrl}/account/${location.search}`);

@@ -1,6 +1,6 @@
 // Shows the invitation or reset link whose token is in the URL fragment, and uses it like any client (XEP-0445).
 
-import { deriveLogin, forgetLogin, passLogin, suggestAddress } from "./chat-login.js";
+import { deriveLogin, forgetLogin, onAnnouncement, passLogin, suggestAddress } from "./chat-login.js";
 import {
   DESKTOP_APP, find, formatTime, input, isMobile, linkTo, linkToDomain, onSubmit, ownApp, prepareFields, request, showApps,
   showContacts, showError, showHeader, text,
@@ -124,6 +124,8 @@ function carryLogin(jid, password) {
   // The web client would otherwise try the keys of the old password.
   forgetLogin(jid);
   suggestAddress(jid);
+  input("password").value = "";
+  onAnnouncement((ended) => ended === jid && location.replace("../"));
   for (const link of /** @type {NodeListOf<HTMLAnchorElement>} */ (document.querySelectorAll("a[data-page]"))) {
     link.onclick = async (event) => {
       event.preventDefault();

@@ -1,10 +1,17 @@
 // Starts Converse.js for the server that served this page. `?bosh` selects BOSH instead of WebSocket.
 import converse from "./web-client/converse.min.js";
 import {
-  forgetLogin, onEndedLogin, preparePassword, suggestAddress, suggestedAddress, takeLogin,
+  claimLogin, endLogin, forgetEndedLogins, forgetLogin, isSuperseded, onAnnouncement, preparePassword, rememberedAccount, signOut,
+  suggestAddress, suggestedAddress, takeLogin, withinTimeout,
 } from "./web-client/chat-login.js";
 
 const NICK = "http://jabber.org/protocol/nick";
+/** The texts of the errors with which the server ends a login for good. */
+const REVOCATIONS = [
+  "this session was closed by another client of the account", "this device's access was revoked", "the account was removed",
+];
+const BIND_ERROR = ':scope > iq[id="_bind_auth_2"]:not([from]) > error';
+const RETRY_MS = 2_000;
 
 let passedLogin = takeLogin();
 const here = (path) => new URL(`.${path}`, import.meta.url).href;
@@ -16,44 +23,139 @@ const hasWebsocket = server.websocket && !(server.bosh && query.has("bosh"));
 const ownHosts = [location.hostname, new URL(server.uploads).hostname];
 
 const ofDomain = new URLSearchParams({ domain: server.domain });
+// The reason why this page has loaded itself again.
+const ending = history.state?.ending;
+history.replaceState(null, "");
 
 // Returns the settings with which Converse.js gets its password from the account page, once the user has signed in there.
 async function signIn() {
   const answer = await fetch(here("/account/details"));
   const account = await answer.json();
   const wantsOtherDomain = answer.ok && query.has("domain") && !account.jid.endsWith(`@${server.domain}`);
+  const former = rememberedAccount();
   if (answer.status === 401 || wantsOtherDomain) {
+    if (former.endsWith(`@${server.domain}`)) await forgetLogin(former);
     location.replace(here(`/account/login?next=${query.has("bosh") ? "bosh" : "chat"}&${ofDomain}`));
     await new Promise(() => {});
   }
   // A local account has a password of its own.
   if (account.passwords === null) return {};
-  return { jid: account.jid, credentials_url: here("/account/credentials"), auto_login: true, reuse_scram_keys: false };
+  if (!answer.ok) return new Promise((resolve) => setTimeout(resolve, RETRY_MS)).then(signIn);
+  if (former && former !== account.jid) await endLogin(former);
+  // A resumed session would not load the rooms' messages again.
+  sessionStorage.clear();
+  const url = here(`/account/credentials?${new URLSearchParams({ account: account.jid })}`);
+  return { jid: account.jid, credentials_url: url, auto_login: true, reuse_scram_keys: false };
 }
 
-// Converse.js would request a password forever after the browser session has ended.
-function followSignOut(api) {
-  const leave = () => location.assign(here(`/account/?stay&${ofDomain}#signed-out`));
-  api.listen.on("logout", () => fetch(here("/account/logout"), { method: "POST" }).finally(leave));
+// Leaves the page when its login ends. Converse.js would keep the password, the nickname and the chats, or log in again.
+function followEndOfLogin(_converse) {
+  const { api, state, storage } = _converse;
+  const { Strophe } = converse.env;
+  const hasBrowserSession = Boolean(api.settings.get("credentials_url"));
+  let [account, isAutomatic, isLeaving] = [hasBrowserSession ? api.settings.get("jid") : "", true, false];
+  const shownAccount = () => account || _converse.session.get("bare_jid") || api.settings.get("jid");
+
+  // The cause is "logout", "revoked", "announced" by another tab, "expired" if the credentials no longer work, or "lost" if
+  // Converse.js has given up the connection.
+  async function leave(cause) {
+    if (isLeaving) return;
+    isLeaving = true;
+    const jid = shownAccount();
+    document.querySelector("converse-root").remove();
+    // Converse.js would write its data back, even while the page unloads.
+    const methods = ["getItem", "getItems", "keys", "length", "setItem", "setItems", "removeItem"];
+    for (const store of Object.values(storage)) methods.forEach((name) => (store[name] = () => new Promise(() => {})));
+    const closing = withinTimeout(disconnect());
+    const isDeliberate = cause === "logout" || cause === "revoked";
+    if (server.guests || cause === "lost" || (!isDeliberate && isSuperseded())) sessionStorage.clear();
+    else if (cause === "logout" || (cause === "revoked" && hasBrowserSession)) {
+      await signOut(jid, () => (document.getElementById("sign-out-failed").hidden = false));
+    } else if (cause === "revoked") await endLogin(jid);
+    else {
+      await forgetLogin(jid, cause === "announced");
+      if (cause === "expired" && !hasBrowserSession) suggestAddress(jid);
+    }
+    await closing;
+    if (server.singleSignOn && cause !== "lost") return location.replace(here(`/account/?stay&${ofDomain}#signed-out`));
+    history.replaceState({ ending: cause }, "", location.pathname + location.search);
+    location.reload();
+  }
+
+  async function disconnect() {
+    const connection = api.connection.get();
+    api.settings.set({ auto_reconnect: false });
+    connection?.debouncedReconnect.cancel();
+    if (!connection?.connected) return;
+    await new Promise((resolve) => {
+      connection.connect_callback = (status) => status === Strophe.Status.DISCONNECTED && resolve();
+      connection.disconnect();
+    });
+  }
+
+  // Strophe.js reports neither the text of an error, nor over BOSH its condition. Other users can send deeper elements.
+  const inspect = (wrapper) => {
+    // It also takes an outage for a wrong password.
+    if (wrapper?.querySelector(`:scope > failure > temporary-auth-failure, ${BIND_ERROR}[type="wait"]`)) isAutomatic = false;
+    for (const error of wrapper?.querySelectorAll(`:scope > error, ${BIND_ERROR}`) ?? []) {
+      if (REVOCATIONS.includes(error.querySelector("text")?.textContent)) leave("revoked");
+      else if (error.querySelector("reset")) leave("expired");
+    }
+    return wrapper;
+  };
+  const [{ _checkStreamError }, { _reqToData }] = [Strophe.Websocket.prototype, Strophe.Bosh.prototype];
+  Strophe.Websocket.prototype._checkStreamError = function (wrapper, status) {
+    return _checkStreamError.call(this, inspect(wrapper), status);
+  };
+  Strophe.Bosh.prototype._reqToData = function (request) {
+    return inspect(_reqToData.call(this, request));
+  };
+
+  api.listen.on("beforeLogout", () => leave("logout").then(() => new Promise(() => {})));
+  api.listen.on("connected", () => (account = _converse.session.get("bare_jid")));
+  api.listen.on("disconnected", () => account && leave("lost"));
+  if (server.guests) return;
+  onAnnouncement((jid) => jid && jid === shownAccount() && leave("announced"));
+  api.listen.on("login", (_, attempt) => {
+    isAutomatic = attempt.automatic || Boolean(account);
+    if (!isAutomatic || passedLogin?.keys) claimLogin(true);
+    else if (hasBrowserSession || rememberedAccount()) claimLogin();
+    return attempt;
+  });
+  // By this ID, the server refuses a login that was revoked while the browser was not connected.
+  api.listen.on("beforeResourceBinding", () => {
+    const connection = api.connection.get();
+    connection.jid = connection.jid.replace(/(\/converse\.js-\d+).*/, `$1-${claimLogin()}`);
+  });
   api.listen.on("beforeFetchLoginCredentials", (_, request) => {
-    request.addEventListener("load", () => request.status === 401 && leave());
+    request.addEventListener("load", () => request.status === 401 && leave("expired"));
     return request;
+  });
+  state.connfeedback.on("change:connection_status", (_, status) => {
+    if (status === Strophe.Status.AUTHFAIL && isAutomatic && !hasBrowserSession) leave("expired");
   });
 }
 
-// Logs in with the keys from the invitation page or the account page, and asks for the password once stored keys are outdated.
-function followLocalLogin({ api, state, session }) {
+// With single sign-on, no form asks whether the device is trusted. Only an encrypted message cannot be loaded again.
+function storeNoHistory({ state }) {
+  const prototype = Object.getPrototypeOf(state.config.storage);
+  const { save } = prototype;
+  prototype.save = async function (model) {
+    const isRestorable = /^converse\.(messages|muc-private-msgs)-/.test(this.name) && !model.get("is_encrypted");
+    return isRestorable ? model.toJSON() : save.call(this, model);
+  };
+}
+
+// Logs in with the keys from the invitation page or the account page, or else suggests the address.
+function followLocalLogin({ api, state }) {
   const { Strophe, u } = converse.env;
-  const storeKeys = async (jid, keys) => (await u.savedLoginInfo(jid)).save({ scram_keys: keys });
   const address = passedLogin?.jid ?? suggestedAddress();
-  let isAutomatic = false;
   api.listen.on("beforeAttemptNonPreboundSession", async (_, attempt) => {
     const login = passedLogin;
     passedLogin = undefined;
-    isAutomatic = attempt.automatic || Boolean(api.connection.get().reconnecting);
     if (login?.keys) {
       await u.setUserJID(login.jid);
-      await storeKeys(login.jid, login.keys);
+      (await u.savedLoginInfo(login.jid)).save({ scram_keys: login.keys });
       return { credentials: { jid: login.jid, password: login.keys } };
     }
     // Before this point, the setting would select the account to log in to.
@@ -61,27 +163,8 @@ function followLocalLogin({ api, state, session }) {
     return { credentials: undefined };
   });
   api.listen.on("connected", () => suggestAddress(""));
-  state.connfeedback.on("change:connection_status", (feedback) => {
-    if (feedback.get("connection_status") !== Strophe.Status.AUTHFAIL || !isAutomatic) return;
-    const jid = session.get("bare_jid");
-    isAutomatic = false;
-    forgetLogin(jid);
-    suggestAddress(jid);
-    storeKeys(jid, null);
-    api.listen.once("disconnected", () => {
-      api.settings.set({ jid, password: "" });
-      feedback.set({ connection_status: Strophe.Status.AUTHFAIL, message: texts.logInAgain });
-    });
-  });
-  onEndedLogin((jid) => jid === session.get("bare_jid") && api.user.logout());
-  // On a shared computer, the account page must not stay signed in.
-  api.listen.on("beforeLogout", async () => {
-    const jid = session.get("bare_jid");
-    await storeKeys(jid, null);
-    if (!server.accountPage) return;
-    const account = await fetch(here("/account/details")).then((answer) => answer.json()).catch(() => ({}));
-    if (account.jid === jid) await fetch(here("/account/logout"), { method: "POST" }).catch(console.warn);
-  });
+  const message = { expired: texts.logInAgain, revoked: texts.signedOut }[ending];
+  if (message) state.connfeedback.set({ connection_status: Strophe.Status.DISCONNECTED, message });
 }
 
 // Strophe.js derives SCRAM keys from the password as typed. PLAIN stays unchanged, because LDAP may need the exact text.
@@ -187,7 +270,6 @@ async function enablePush({ api }) {
   await navigator.serviceWorker.register(here("/push-worker.js"));
   const { pushManager } = await navigator.serviceWorker.ready;
   const subscription = await pushManager.subscribe({ userVisibleOnly: true, applicationServerKey: field(info, "vapid") });
-  api.listen.once("logout", () => subscription.unsubscribe());
   const { endpoint, keys } = subscription.toJSON();
   const registered = await api.sendIQ(stx`
     <iq xmlns="jabber:client" type="set" to="${gateway}">
@@ -208,9 +290,11 @@ converse.plugins.add("meerkat", {
     const { api } = this._converse;
     showSite(this._converse);
     improveAccessibility(this._converse);
-    if (server.singleSignOn) followSignOut(api);
-    else if (!server.guests) followLocalLogin(this._converse);
-    if (!server.guests) {
+    followEndOfLogin(this._converse);
+    if (server.guests) this._converse.state.config.set({ trusted: false });
+    else {
+      if (api.settings.get("credentials_url")) storeNoHistory(this._converse);
+      else followLocalLogin(this._converse);
       prepareScramPasswords();
       followNames(this._converse);
       useNameInRooms(this._converse);
@@ -225,6 +309,10 @@ converse.plugins.add("meerkat", {
     (await navigator.permissions.query({ name: "notifications" })).onchange = enable;
   },
 });
+
+if (!server.guests) await forgetEndedLogins();
+// The browser may have kept this page in memory during a sign-out.
+addEventListener("pageshow", ({ persisted }) => persisted && location.reload());
 
 converse.initialize({
   assets_path: here("/web-client"),
@@ -244,6 +332,6 @@ converse.initialize({
   embed_3rd_party_media_players: false,
   show_client_info: false,
   whitelisted_plugins: ["meerkat"],
-  ...(server.guests && { authentication: "anonymous", jid: server.domain, auto_login: true }),
+  ...(server.guests && { authentication: "anonymous", jid: server.domain, auto_login: !ending, persistent_store: "sessionStorage" }),
   ...(server.singleSignOn && (await signIn())),
 });
