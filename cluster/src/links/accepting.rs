@@ -104,7 +104,12 @@ async fn admit(
     from: SocketAddr,
 ) -> Option<(Arc<PeerLink>, EstablishedLink, ConnectionKind, u64)> {
     let kind = incoming.kind();
-    let wire_version = match inner.check_incoming(&incoming.hello, incoming.certificate.as_ref()) {
+    let mut checked = inner.check_incoming(&incoming.hello, incoming.certificate.as_ref());
+    if checked.is_ok() {
+        let peer = &incoming.hello.node_info;
+        checked = inner.check_policy(peer, from.ip()).await.and(checked);
+    }
+    let wire_version = match checked {
         Ok(version) => version,
         Err(reason) => {
             let name = incoming.hello.node_info.name.clone();
@@ -115,7 +120,10 @@ async fn admit(
     };
     if kind == ConnectionKind::Call {
         let link = incoming.welcome(inner, wire_version, None).await.ok()?;
-        inner.spawn(&inner.messages, calls::serve(inner.clone(), link));
+        inner.spawn(
+            &inner.messages,
+            calls::serve(inner.clone(), link, from.ip()),
+        );
         return None;
     }
     let (Some(node), true) = (incoming.hello.node_info.id, kind != ConnectionKind::Probe) else {

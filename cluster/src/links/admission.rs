@@ -1,5 +1,7 @@
 //! Admission checks, which decide whether two authenticated nodes may establish a link.
 
+use std::net::IpAddr;
+
 use rustls::pki_types::CertificateDer;
 
 use super::Inner;
@@ -7,9 +9,35 @@ use super::certificate::is_for;
 use super::hello::{ConnectionKind, Hello, NodeInfo, common_version};
 use super::proof::Prover;
 use super::reason::Reason;
-use crate::NodeId;
+use crate::{Fut, NodeId};
+
+/// The application's check of peers, for credentials that are not secret.
+pub trait PeerPolicy: Send + Sync {
+    /// Checks a peer that has not presented this cluster's identity. `name` is only its claim.
+    /// `is_in_cluster` means that this node has an identity, which an admitted peer learns.
+    fn check<'a>(
+        &'a self,
+        name: &'a str,
+        address: IpAddr,
+        is_in_cluster: bool,
+    ) -> Fut<'a, Result<(), Reason>>;
+}
 
 impl Inner {
+    /// Applies the [`PeerPolicy`], if there is one.
+    pub(super) async fn check_policy(&self, peer: &NodeInfo, from: IpAddr) -> Result<(), Reason> {
+        let identity = || self.id_and_cluster.read().1.clone();
+        let (Some(policy), own) = (&self.policy, identity()) else {
+            return Ok(());
+        };
+        if own.is_some() && own == peer.cluster {
+            return Ok(());
+        }
+        policy.check(&peer.name, from, own.is_some()).await?;
+        // The verdict does not cover a cluster that this node has entered meanwhile.
+        (identity() == own).then_some(()).ok_or(Reason::NotReady)
+    }
+
     /// Checks the peer of an incoming connection, and returns the wire version to use.
     pub(super) fn check_incoming(
         &self,

@@ -8,6 +8,7 @@
 //! ```
 
 use std::io;
+use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -121,11 +122,16 @@ async fn call(
 }
 
 /// Answers the requests of one connection until it closes or is idle.
-pub(super) async fn serve(inner: Arc<Inner>, mut link: EstablishedLink) {
+pub(super) async fn serve(inner: Arc<Inner>, mut link: EstablishedLink, from: IpAddr) {
     let Ok(_permit) = inner.calls.served.try_acquire() else {
         return;
     };
     while let Ok(Ok(request)) = timeout(REQUEST_TIMEOUT, read(&mut link.channel)).await {
+        // An idle connection must not outlast the reason for its admission.
+        let checking = inner.check_policy(&link.node_info, from);
+        if timeout(inner.bounds.handshake, checking).await != Ok(Ok(())) {
+            return;
+        }
         let Some(handler) = inner.calls.handler.read().clone() else {
             return;
         };

@@ -85,7 +85,7 @@ async fn connect_to_address(
 ) -> Result<EstablishedLink, ConnectError> {
     // Never send a proof of the well-known default cookie to a public address.
     if inner.only_private_peers && !is_private(address.ip()) {
-        return Err(ConnectError::Refused(Reason::NotPrivate));
+        return Err(ConnectError::Refused(Reason::NeedsSecret));
     }
     let connecting = timeout(tcp_timeout, TcpStream::connect(address)).await;
     let connected =

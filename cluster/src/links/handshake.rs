@@ -128,7 +128,7 @@ pub async fn accept(
     let (material, certificate) = keying_material_and_certificate(session).map_err(anonymous)?;
     if !is_allowed {
         return Err(anonymous(
-            refuse_unauthenticated(stream, Reason::NotPrivate).await,
+            refuse_unauthenticated(stream, Reason::NeedsSecret).await,
         ));
     }
     let read = read(&mut stream).await.map_err(anonymous)?;

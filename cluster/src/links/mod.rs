@@ -52,6 +52,7 @@ use crate::transport::{Answers, Transport, TransportError};
 use crate::wire::READS;
 use crate::{EncodedMessage, Fut, MessageReceiver, MessageSender, NodeAddress, NodeId};
 use accepting::UnauthenticatedConnections;
+pub use admission::PeerPolicy;
 use calls::Calls;
 pub use calls::{CALL_MAX_BYTES, CallHandler};
 pub use connecting::lookup;
@@ -174,8 +175,7 @@ struct Inner {
     prover: Prover,
     bounds: Bounds,
     only_private_peers: bool,
-    /// A further restriction of incoming connections.
-    is_admitted: fn(IpAddr) -> bool,
+    policy: Option<Arc<dyn PeerPolicy>>,
     calls: Calls,
     known_addresses: fn(&str) -> Vec<IpAddr>,
     raft: Handle,
@@ -198,7 +198,7 @@ impl Links {
     /// Opens the cluster port. Until [`Links::attach`] is called, connections other than probes are
     /// refused with [`Reason::NotReady`].
     pub fn start(parts: LinksParts) -> Result<Arc<Links>, LinksError> {
-        Links::start_admitting(parts, |_| true)
+        Links::start_with_policy(parts, None)
     }
 
     /// Checks the certificates and the key of a proof as [`Links::start`] does, but opens no port.
@@ -206,11 +206,11 @@ impl Links {
         tls::tls(proof).map(drop)
     }
 
-    /// Like [`Links::start`], but refuses incoming connections with [`Reason::NotPrivate`] unless
-    /// `is_admitted` returns true for their address.
-    pub fn start_admitting(
+    /// Like [`Links::start`], but a peer that does not present the cluster's identity must also
+    /// satisfy `policy`.
+    pub fn start_with_policy(
         parts: LinksParts,
-        is_admitted: fn(IpAddr) -> bool,
+        policy: Option<Arc<dyn PeerPolicy>>,
     ) -> Result<Arc<Links>, LinksError> {
         if !is_valid_name(&parts.name) {
             return Err(LinksError::Name);
@@ -231,7 +231,7 @@ impl Links {
             prover,
             bounds: parts.bounds,
             only_private_peers: parts.only_private_peers,
-            is_admitted,
+            policy,
             calls: Calls::default(),
             known_addresses: parts.known_addresses,
             raft: parts.raft,
@@ -480,7 +480,7 @@ impl Inner {
     }
 
     fn allows(&self, address: IpAddr) -> bool {
-        (!self.only_private_peers || is_private(address)) && (self.is_admitted)(address)
+        !self.only_private_peers || is_private(address)
     }
 
     fn node_info(&self) -> NodeInfo {

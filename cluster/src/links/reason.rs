@@ -18,13 +18,12 @@ pub enum Reason {
     /// The node was removed from the cluster.
     #[error("the node was removed from the cluster")]
     Removed,
-    /// The cookie is the well-known default, and the node's address is public or is one that the
-    /// accepting node does not admit.
+    /// The cookie is well-known, and nothing else shows that the node belongs to the cluster.
     #[error(
-        "with the default cookie, peers must have private addresses, and a node on SQLite admits \
-         only those on its own subnet, except the gateway"
+        "with a default cookie, peers need a secret unless they have a private address and are \
+         members, share the PostgreSQL database, resolve as NAME-N, or join before the first account"
     )]
-    NotPrivate,
+    NeedsSecret,
     /// The node sent a malformed handshake message.
     #[error("malformed handshake message")]
     Malformed,
@@ -48,7 +47,7 @@ const WIRE_CODES: [(Reason, u8); 11] = [
     (Reason::TakenId, 3),
     (Reason::NoCommonVersion, 4),
     (Reason::Removed, 5),
-    (Reason::NotPrivate, 6),
+    (Reason::NeedsSecret, 6),
     (Reason::Malformed, 7),
     (Reason::NotReady, 8),
     (Reason::OtherNode, 9),
@@ -78,7 +77,7 @@ impl Reason {
     pub(super) fn needs_no_proof(self) -> bool {
         matches!(
             self,
-            Reason::OtherCookie | Reason::NotPrivate | Reason::Malformed
+            Reason::OtherCookie | Reason::NeedsSecret | Reason::Malformed
         )
     }
 
@@ -96,7 +95,9 @@ impl Reason {
                  the cluster version"
             }
             Reason::Removed => "to let the node rejoin, run `meerkatctl cluster join` on it",
-            Reason::NotPrivate => "set a cluster.cookie of your own",
+            Reason::NeedsSecret => {
+                "set CLUSTER_COOKIE (or cluster.cookie) to the same secret on all nodes"
+            }
             Reason::Malformed => "cluster.seeds must name cluster ports",
             Reason::NotReady => "nothing: the connection is retried",
             Reason::OtherNode => "cluster.node and the addresses of nodes",

@@ -430,7 +430,7 @@ async fn default_cookie_prevents_connections_to_public_addresses() {
     );
     // An address reserved for documentation (RFC 5737). Nothing is sent to it.
     let refused = one.links.probe("203.0.113.1:4369", TIMEOUT).await;
-    assert_eq!(refused, Err(ConnectError::Refused(Reason::NotPrivate)));
+    assert_eq!(refused, Err(ConnectError::Refused(Reason::NeedsSecret)));
 }
 
 /// A verifier that accepts every certificate.

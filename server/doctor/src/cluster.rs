@@ -56,8 +56,8 @@ pub(super) async fn diagnose(
     let mut findings = Vec::new();
     if part.is_cookie_well_known {
         let seen = if can_replicate {
-            "the cluster cookie is a well-known default, so any host on this node's subnet can join its cluster and \
-             copy the whole database"
+            "the cluster cookie is a well-known default, so a host that gets a numbered sibling's name in DNS can \
+             join and copy the whole database"
         } else {
             "the cluster cookie is a well-known default, so only private addresses are allowed as peers"
         };

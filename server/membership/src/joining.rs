@@ -500,7 +500,7 @@ pub(super) fn is_final(reason: Reason, is_forming: bool) -> bool {
         | Reason::TakenId
         | Reason::NoCommonVersion
         | Reason::Removed
-        | Reason::NotPrivate
+        | Reason::NeedsSecret
         | Reason::OtherAuthority
         | Reason::OtherName => true,
         Reason::Malformed | Reason::NotReady | Reason::OtherNode => false,

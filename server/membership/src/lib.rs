@@ -9,6 +9,7 @@
 //!   disaster recovery and `upgrading.rs` for upgrades.
 //! * `departure` removes a node, after the handover of its data.
 //! * `status_report.rs` builds the status reports.
+//! * `well_known_cookie.rs` keeps strangers out of a cluster that has no secret.
 //! * `addresses.rs` follows members whose address has changed.
 //! * `log_position.rs` detects a Raft log that was restored from a backup.
 //! * `conflicts.rs` and `clones.rs` stop a node that has another history, or runs twice.
@@ -41,6 +42,7 @@ mod removed_node;
 mod replicated;
 mod status_report;
 mod upgrading;
+mod well_known_cookie;
 
 use std::collections::BTreeMap;
 use std::io::Write;

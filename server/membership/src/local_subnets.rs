@@ -1,8 +1,8 @@
 //! Decides whether a peer is on this host's own subnet.
 //!
-//! A node that joins a replicated store receives the whole database, and the default cookie is
-//! public. A private source address proves little, because container runtimes rewrite the source of
-//! connections to published ports:
+//! With a well-known cookie, a new cluster on SQLite admits such a peer under any name. A private
+//! source address proves little, because container runtimes rewrite the source of connections to
+//! published ports:
 //!
 //! | Network | Source of a forwarded connection |
 //! |---|---|

@@ -30,6 +30,7 @@ use super::plan::{ClusterPlan, Credentials, Plan, Role};
 use super::raft_settings::raft_settings;
 use super::raft_thread::RaftThread;
 use super::removed_node::RemovedNode;
+use super::well_known_cookie::WellKnownCookiePolicy;
 use super::{
     ClusterMode, ClusterNode, JoinProgress, Membership, NonMember, OpenError, clones, joining,
     log_position, print_startup_line, replicated,
@@ -344,12 +345,11 @@ impl NodeLinks {
             only_private_peers: part.is_cookie_well_known,
             known_addresses: super::hosts_file::known_addresses,
         };
-        // A node that joins a replicated store gets all data, with no database password.
-        let links = if part.is_cookie_well_known && opening.store.replica().is_some() {
-            Links::start_admitting(parts, super::local_subnets::is_local_peer)
-        } else {
-            Links::start(parts)
-        };
+        let policy = part.is_cookie_well_known.then(|| {
+            let policy = WellKnownCookiePolicy::new(&opening.plan.name, &part.role, &opening.store);
+            Arc::new(policy) as Arc<dyn links::PeerPolicy>
+        });
+        let links = Links::start_with_policy(parts, policy);
         Ok(NodeLinks {
             links: links.map_err(|source| OpenError::Links { listen, source })?,
             thread,

@@ -391,12 +391,13 @@ impl ClusterNode {
             id: Some(self.id.0),
             state: state.to_owned(),
             reason,
-            identity: self
-                .directory
-                .read()
-                .ok()
-                .flatten()
-                .map(|marker| marker.identity),
+            identity: self.directory.read().ok().flatten().map(|mut marker| {
+                // With such a cookie, the whole identity admits a peer.
+                if self.part.is_cookie_well_known {
+                    marker.identity = marker.identity.chars().take(8).collect();
+                }
+                marker.identity
+            }),
             leader: status.leader.map(|leader| name_of(&status, leader)),
             quorum: self.has_quorum(&status) && is_member,
             voters: status

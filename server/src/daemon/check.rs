@@ -18,6 +18,11 @@ pub fn report(
     data_dir: &Path,
 ) -> io::Result<()> {
     let mut warnings = config_warnings::warnings(config);
+    if let Ok(plan) = meerkat_membership::read_plan(&config.cluster, data_dir)
+        && plan.cluster.is_some_and(|part| part.is_cookie_well_known)
+    {
+        warnings.extend(plan.warnings);
+    }
     warnings.extend(conversion_notes.iter().map(ToString::to_string));
     warnings.extend(
         config

@@ -28,6 +28,8 @@ pub trait Replica: Send + Sync {
     fn has_applied(&self, node: NodeId, position: u64) -> StoreFut<'_, bool>;
     /// Returns what the database file holds.
     fn content(&self) -> StoreFut<'_, ReplicaContent>;
+    /// Returns whether the cluster has ever had user data. Only `false` needs a quorum.
+    fn has_user_data(&self) -> StoreFut<'_, bool>;
     /// Returns a shared item without waiting for a quorum. The value may be outdated.
     fn local_shared_item<'a>(
         &'a self,

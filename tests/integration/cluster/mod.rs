@@ -16,4 +16,5 @@ mod refused;
 mod restarts;
 mod restored;
 mod resumption;
+mod strangers;
 mod traces;

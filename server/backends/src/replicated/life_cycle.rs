@@ -14,7 +14,7 @@ use meerkat_storage::replica::{
 };
 use meerkat_storage::{Items, StoreError, StoreFut};
 
-use super::{ReplicatedStore, applier, comparison, proposer};
+use super::{Awaited, ReplicatedStore, applier, comparison, proposer};
 use crate::sqlite::replica::{FirstNode, Rewrite};
 use crate::sqlite::tools;
 
@@ -56,6 +56,21 @@ impl Replica for ReplicatedStore {
                     Ok(true) | Err(_) => ReplicaContent::Standalone,
                 },
             )
+        })
+    }
+
+    fn has_user_data(&self) -> StoreFut<'_, bool> {
+        let in_file = || {
+            tools::on_thread(&self.options, |options, named| {
+                tools::has_data(options).map_err(|error| named.error(&error))
+            })
+        };
+        Box::pin(async move {
+            if in_file().await? {
+                return Ok(true);
+            }
+            self.wait_for_commits(Awaited::AllWrites).await?;
+            in_file().await
         })
     }
 

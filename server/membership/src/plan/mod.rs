@@ -26,6 +26,8 @@ pub const VARIABLES: [&str; 8] = [
 const BY_HOSTNAME: &str = "MEERKAT_CLUSTER_BY_HOSTNAME";
 /// The cookie that an image uses if none is configured.
 const WELL_KNOWN_COOKIE: &str = "meerkat";
+/// The default of MongooseIM's image and chart, which deployments have copied.
+const MONGOOSEIM_COOKIE: &str = "mongooseim";
 
 /// The environment variables and host names of this process.
 #[derive(Debug, Clone, Default)]
@@ -59,8 +61,8 @@ pub struct ClusterPlan {
     /// A DNS name that resolves to the addresses of the other nodes.
     pub dns: Option<String>,
     pub proof: Credentials,
-    /// Whether the cookie is a well-known default, in which case only peers with private addresses
-    /// are allowed. A replica admits only those on its own subnet (`local_subnets.rs`).
+    /// Whether the cookie is a well-known default, which admits no peer by itself
+    /// (`well_known_cookie.rs`).
     pub is_cookie_well_known: bool,
 }
 
@@ -151,8 +153,8 @@ pub fn plan(
     };
     if part.as_ref().is_some_and(|part| part.is_cookie_well_known) {
         warnings.push(
-            "the cluster cookie is a well-known default, so peers must have private addresses, and with SQLite only \
-             those on this host's own subnet are admitted, except its gateway; set CLUSTER_COOKIE (or \
+            "the cluster cookie is a well-known default, so peers must have private addresses, and a cluster on SQLite \
+             that has accounts admits only its members and hosts named NAME-N; set CLUSTER_COOKIE (or \
              cluster.cookie) to the same secret on each node"
                 .to_owned(),
         );
@@ -256,8 +258,8 @@ fn part(
         .dns
         .as_ref()
         .map(|host_port: &HostPort| host_port.with_port(port));
-    let is_cookie_well_known =
-        matches!(&proof, Credentials::Cookie(cookie) if is_well_known(cookie.reveal()));
+    let is_cookie_well_known = matches!(&proof, Credentials::Cookie(cookie)
+        if is_well_known(cookie.reveal()) || cookie.reveal() == MONGOOSEIM_COOKIE);
     ClusterPlan {
         address,
         role,
@@ -360,6 +362,12 @@ impl OwnName {
         let name = format!("{}@{host}", self.name);
         name.parse().map_err(|()| PlanError::Name(name))
     }
+}
+
+/// Returns whether two host names are the same, apart from their numbers.
+pub(crate) fn are_siblings<'a>(one: &'a str, other: &'a str) -> bool {
+    let stem = |host: &'a str| numbered(host).map(|(prefix, _, tail)| (prefix, tail));
+    stem(one).is_some() && stem(one) == stem(other)
 }
 
 /// Splits `PREFIX-n.tail`. The prefix may contain dashes. The tail starts with its dot, or is

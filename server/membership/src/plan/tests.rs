@@ -288,14 +288,11 @@ fn image_without_a_cookie_uses_the_default_and_warns() {
     assert!(found.warnings.is_empty());
     assert!(!format!("{found:?}").contains("hunter2"));
 
-    let known = [("CLUSTER_COOKIE", "meerkat")];
-    assert!(
-        plan(&host_environment("m-1", &known), &config(""))
-            .unwrap()
-            .cluster
-            .unwrap()
-            .is_cookie_well_known
-    );
+    for cookie in ["meerkat", "mongooseim"] {
+        let known = host_environment("m-1", &[("CLUSTER_COOKIE", cookie)]);
+        let part = plan(&known, &config("")).unwrap().cluster.unwrap();
+        assert!(part.is_cookie_well_known, "{cookie}");
+    }
 
     let bare = plan(
         &host_environment("m-1", &[("MASTER_ORDINAL", "1")]),

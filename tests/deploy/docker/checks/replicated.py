@@ -32,7 +32,7 @@ def three_nodes_without_a_database(lab):
 @check
 def named_nodes_without_a_database(lab):
     """The manual's example, with JOIN_CLUSTER=false on one node and CLUSTER_WITH on another, forms a cluster on SQLite. It
-    survives a restart of the first node."""
+    survives a restart of the first node, and admits no further node once it has accounts."""
     one, two = lab.server("one", JOIN_CLUSTER="false"), lab.server("two", CLUSTER_WITH="meerkat@one")
     assert_one_cluster(one, two)
     two.wait_for_log("^Clustered meerkat@two with meerkat@one$")
@@ -42,13 +42,16 @@ def named_nodes_without_a_database(lab):
     one.start()
     wait_for_cluster(one, two)
     assert_chat(two, one)
+    stranger = lab.server("three", CLUSTER_WITH="meerkat@one")
+    assert stranger.wait_until_ended() == 2
+    stranger.wait_for_log("cannot join meerkat@one: .*set CLUSTER_COOKIE")
 
 
 @check
 def join_commands_without_a_database(lab):
     """`join_cluster` and `cluster join` add running servers to a cluster on SQLite. A server with accounts needs `--discard`,
     and one with JOIN_CLUSTER=false refuses to join."""
-    one, two, three = lab.server("one", JOIN_CLUSTER="false"), lab.server("two"), lab.server("three")
+    one, two, three = lab.server("one", JOIN_CLUSTER="false", **COOKIE), lab.server("two", **COOKIE), lab.server("three", **COOKIE)
     for server in (one, two, three):
         server.wait_until_ready()
     assert "JOIN_CLUSTER=false" in one.ctl("join_cluster", "-f", "meerkat@two", code=1)
