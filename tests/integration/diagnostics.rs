@@ -37,7 +37,8 @@ async fn only(config: &Config, check: &str) -> (Level, String, String) {
 async fn redis() {
     let redis = RedisServer::start(Kind::Secure);
     let mut config = Config::default();
-    config.storage.redis.url = Some(Secret::new(redis.url()));
+    // The CA enables TLS, without which this server does not respond.
+    config.storage.redis.url = Some(Secret::new(redis.url().replace("rediss:", "redis:")));
     config.storage.redis.authority = Some(redis.authority());
     config.storage.redis.timeout_ms = 1_000;
     let (level, seen, _) = only(&config, "redis").await;

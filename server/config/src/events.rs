@@ -14,7 +14,7 @@ settings! {
     pub struct Kafka {
         /// The bootstrap brokers, as "HOST:PORT". An empty list disables the event stream.
         restart brokers: Vec<Broker> = vec![];
-        /// Connect to the brokers with TLS.
+        /// Connect to the brokers with TLS. If this key is unset, `ca` enables it.
         restart tls: bool = false;
         /// The PEM file with the CA certificates to trust for the brokers. Default: the system's
         /// CAs.

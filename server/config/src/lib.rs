@@ -167,6 +167,9 @@ pub fn parse(
     if !read::is_set(&tree, &["storage", "main"]) {
         config.storage.imply_main();
     }
+    if !read::is_set(&tree, &["storage", "kafka", "tls"]) {
+        config.storage.kafka.tls = config.storage.kafka.ca.is_some();
+    }
     for (index, listener) in config.listen.metrics.0.iter_mut().enumerate() {
         listener.port_is_written.0 =
             read::is_set(&tree, &["listen", "metrics", &index.to_string(), "port"]);

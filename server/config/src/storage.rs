@@ -194,7 +194,7 @@ settings! {
         /// The connection URL, as "postgres://USER:PASSWORD@HOST:PORT/DATABASE". With several
         /// hosts, as "HOST:PORT,HOST:PORT", Meerkat connects to the writable primary.
         /// `?sslmode=verify-full` requires TLS and a valid certificate for the host, and
-        /// `&sslrootcert=FILE` trusts a CA in addition to the system's. The password is masked in
+        /// `?sslrootcert=FILE` does so with a CA besides the system's. The password is masked in
         /// all output. With `storage.main = "sqlite"`, only `meerkatctl db copy` uses this URL.
         restart url: Option<Secret> = None, like "\"postgres://meerkat:meerkat@127.0.0.1:5432/meerkat\"";
         /// The size of the connection pool, in addition to the one connection that saves messages.
@@ -223,7 +223,8 @@ settings! {
         restart url: Option<Secret> = None, like "\"redis://127.0.0.1:6379\"";
         /// The password, if it is not in `url`.
         restart password: Option<Secret> = None, like "\"secret\"";
-        /// The PEM file with the CA certificates to trust for Redis. Default: the system's CAs.
+        /// The PEM file with the CA certificates to trust for Redis. If no URL has "rediss://", it
+        /// enables TLS for all. Default: the system's CAs.
         restart authority: Option<PathBuf> = None, like "\"/etc/meerkat/redis-ca.pem\"";
         /// Connect to a Redis Cluster.
         restart cluster: bool = false;

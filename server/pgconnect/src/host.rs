@@ -1,4 +1,4 @@
-//! Connects to one host of a URL, with or without TLS, in libpq's order.
+//! Connects to one host of a URL, with or without TLS.
 
 use std::fmt;
 use std::io;
@@ -105,12 +105,6 @@ impl Host {
         self.history.fallback.get().map(String::as_str)
     }
 
-    /// Returns whether the certificate is verified, but only to turn TLS off if that fails.
-    pub fn verifies_optionally(&self) -> bool {
-        let tls = &self.requirements.tls;
-        tls.mode == TlsMode::Prefer && tls.has_roots() && !self.address.is_socket()
-    }
-
     pub(crate) fn salted_passwords(&self) -> &SaltedPasswords {
         &self.history.salted_passwords
     }
@@ -146,9 +140,8 @@ impl Host {
     async fn prefer_tls(&self) -> Result<PgConnection, sqlx::Error> {
         let error = match self.with_tls().await {
             Err(error) if TlsError::is_not_offered(&error) => return self.without_tls().await,
-            // libpq continues after any failed handshake. Here it may have failed for a cipher or a key
-            // that libpq supports, which must not turn encryption off.
-            Err(error) if is_untrusted(&error) || is_not_authorized(&error) => error,
+            // libpq also continues after a failed handshake, which anyone on the path can cause.
+            Err(error) if is_not_authorized(&error) => error,
             outcome => return outcome,
         };
         let Ok(connection) = self.without_tls().await else {
@@ -238,14 +231,6 @@ pub fn socket_path(directory: &str, port: u16) -> PathBuf {
 fn is_not_authorized(error: &sqlx::Error) -> bool {
     let code = error.as_database_error().and_then(|error| error.code());
     code.is_some_and(|code| code == NOT_AUTHORIZED)
-}
-
-fn is_untrusted(error: &sqlx::Error) -> bool {
-    let sqlx::Error::Io(error) = error else {
-        return false;
-    };
-    let cause = error.get_ref().and_then(|cause| cause.downcast_ref());
-    cause.is_some_and(meerkat_net::tls::ServerRejection::is_cause_of)
 }
 
 /// A failed handshake is reported as an I/O error.

@@ -11,8 +11,9 @@
 //! * `sslrootcert` may hold only an intermediate CA or the server's own certificate, and `sslcrl`
 //!   only the list of the server's own CA. docs/configure/trusted-cas.md lists the chains that only
 //!   OpenSSL, and thus libpq, accepts.
-//! * Only an untrusted certificate or `pg_hba.conf` makes `sslmode=prefer` continue without TLS.
-//!   `ssl=true` does not weaken an earlier `sslmode`.
+//! * `sslrootcert` without `sslmode` means `verify-full`, and with any CA, `prefer` means `require`.
+//!   A missing file of CAs or revocation lists is an error.
+//! * A failed handshake never leads to plain text. `ssl=true` does not weaken an earlier `sslmode`.
 //! * The server uses the writable primary, whatever `target_session_attrs` says. Hosts are never
 //!   shuffled.
 //! * `connect_timeout` overrides `connect_seconds`. It limits a host with all its addresses, and

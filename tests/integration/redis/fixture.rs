@@ -36,7 +36,8 @@ impl Fixture {
             // These tests check results, however busy the machine is. Timeout tests set their own
             // limits.
             config.storage.redis.timeout_ms = 1_000;
-            config.storage.redis.authority = Some(redis.authority());
+            config.storage.redis.authority =
+                (redis.url().starts_with("rediss:")).then(|| redis.authority());
             config.auth.plain_without_tls = true;
             config.auth.scram_iterations = 1;
             config.limits.connections_per_address = Limit::None;

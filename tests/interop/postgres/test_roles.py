@@ -38,10 +38,10 @@ def test_chat_with_channel_binding_and_a_warning_for_an_unknown_parameter(postgr
     node.assert_no_secrets_in_log()
 
 
-def test_doctor_warns_if_an_untrusted_certificate_turns_tls_off(postgres, new_node, tmp_path):
+def test_untrusted_certificate_does_not_turn_tls_off(postgres, new_node, tmp_path):
     trustme.CA().cert_pem.write_to_path(tmp_path / "other.pem")
     node = new_node(f"{postgres.create_owned_database().url}?sslrootcert={tmp_path}/other.pem")
-    assert "warning: the connection is not encrypted, because TLS failed" in node.doctor()
+    assert "see sslmode and sslrootcert of the URL" in node.doctor()
 
 
 def test_doctor_counts_the_connections_of_other_roles_and_finds_the_tightest_limit(postgres, new_node):

@@ -139,6 +139,4 @@ def test_import_has_the_outcome_of_psql(table, row):
     is_refused = "=standby" in row.url or ("sslnegotiation" in row.url and row.version > table.postgres.version)
     outcome, output = table.run(row, [MEERKATCTL, "import", "ejabberd", "--dry-run", table.expand(row.url)])
     assert outcome == ("refused" if is_refused else row.meerkat), output
-    if row.url == "~?sslrootcert=other.crt":
-        assert "turns TLS off if the certificate fails verification" in output
     assert "SECRET" not in output

@@ -45,7 +45,11 @@ impl Backend for PostgresBackend<'_> {
     }
 
     fn check_settings(&self) -> Result<(), StoreError> {
-        self.options().map(drop)
+        self.options()?;
+        let url = self.config.storage.postgres.url.as_ref();
+        let url = url.and_then(|url| ConnectionUrl::parse(url.reveal(), "meerkat").ok());
+        url.map_or(Ok(()), |url| url.check_trust())
+            .map_err(|error| StoreError::Unavailable(format!("storage.postgres.url: {error}")))
     }
 
     fn expiries(&self) -> Vec<Expiry> {

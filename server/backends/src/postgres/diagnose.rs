@@ -117,7 +117,7 @@ async fn run_checks(
         findings.push(Finding::warning(
             CHECK,
             seen,
-            "correct sslrootcert or pg_hba.conf, and set sslmode=verify-full",
+            "correct pg_hba.conf, and set sslmode=verify-full",
         ));
     }
     findings.push(replication::examine(connection).await?);

@@ -41,14 +41,21 @@ impl Options {
             return Ok(None);
         };
         let invalid = |key| StoreError::Unavailable(format!("storage.redis.{key} is invalid"));
-        let url = RedisUrl::parse(url.reveal()).ok_or_else(|| invalid("url"))?;
-        let sentinels = settings
+        let mut url = RedisUrl::parse(url.reveal()).ok_or_else(|| invalid("url"))?;
+        let mut sentinels = settings
             .sentinel_url
             .as_ref()
             .map(|url| {
                 RedisUrl::parse_sentinels(url.reveal()).ok_or_else(|| invalid("sentinel_url"))
             })
             .transpose()?;
+        // Otherwise the CA would verify nothing, and the password would be sent in the clear.
+        if settings.authority.is_some() && !url.tls && sentinels.iter().all(|url| !url.tls) {
+            url.tls = true;
+            if let Some(sentinels) = &mut sentinels {
+                sentinels.tls = true;
+            }
+        }
         Ok(Some(Options {
             url: with_password(url, settings.password.as_ref()),
             sentinels: sentinels.map(|url| with_password(url, settings.sentinel_password.as_ref())),

@@ -223,3 +223,11 @@ fn variables_append_more_than_ten_entries_to_a_list() {
     let listeners = config.listen.c2s.iter();
     assert_eq!(Vec::from_iter(listeners.map(|c2s| c2s.port)), ports);
 }
+
+#[test]
+fn kafka_ca_enables_tls_unless_that_is_written() {
+    for (more, expected) in [("", true), ("tls = false", false)] {
+        let config = super::read(&format!("[storage.kafka]\nca = 'ca.pem'\n{more}")).unwrap();
+        assert_eq!(config.storage.kafka.tls, expected);
+    }
+}

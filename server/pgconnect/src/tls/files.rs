@@ -7,7 +7,7 @@ use std::path::PathBuf;
 use meerkat_net::tls::{CertificateErrorKind, pem};
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 
-use super::{TlsError, TlsMode, TlsSettings, encrypted_key};
+use super::{TlsError, TlsSettings, encrypted_key};
 use crate::UrlWarning;
 use crate::url::parameters::Parameters;
 use crate::url::{Environment, default_file};
@@ -30,7 +30,7 @@ pub struct PemSource {
     pub parameter: &'static str,
     /// A path, or the PEM text itself, which sqlx accepts in environment variables.
     value: String,
-    /// libpq continues without the file if it does not exist.
+    /// The connection continues without the file if it does not exist.
     is_optional: bool,
 }
 
@@ -46,7 +46,6 @@ impl FileSources {
     pub fn new(
         parameters: &mut Parameters,
         environment: &Environment,
-        mode: TlsMode,
         sends_certificate: bool,
     ) -> FileSources {
         let key_password = parameters.get("sslpassword").map(str::to_owned);
@@ -72,14 +71,14 @@ impl FileSources {
             Some(source)
         };
         FileSources {
-            roots: source("sslrootcert", Some("root.crt"), mode < TlsMode::VerifyCa),
+            roots: source("sslrootcert", Some("root.crt"), false),
             certificate: sends_certificate
                 .then(|| source("sslcert", Some("postgresql.crt"), true))
                 .flatten(),
             key: source("sslkey", Some("postgresql.key"), false),
             key_password,
-            revocation_list: source("sslcrl", (!has_directory).then_some("root.crl"), true),
-            revocation_directory: source("sslcrldir", None, true),
+            revocation_list: source("sslcrl", (!has_directory).then_some("root.crl"), false),
+            revocation_directory: source("sslcrldir", None, false),
         }
     }
 
@@ -136,6 +135,14 @@ impl FileSources {
 }
 
 impl TlsFiles {
+    /// Reads the files that verify the server. Unlike the client's key, any user may read them.
+    pub fn check_trust(settings: &TlsSettings) -> Result<(), TlsError> {
+        if let Some(roots) = &settings.sources.roots {
+            roots.parse(pem::certificates)?;
+        }
+        settings.sources.revocation_lists().map(drop)
+    }
+
     pub fn read(settings: &TlsSettings) -> Result<TlsFiles, TlsError> {
         let sources = &settings.sources;
         let roots = used(&sources.roots).map(|roots| roots.parse(pem::certificates));

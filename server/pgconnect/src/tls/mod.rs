@@ -94,12 +94,12 @@ impl TlsSettings {
         let requires_certificate = requires_certificate.unwrap_or(Some(false));
         let sources = match mode {
             TlsMode::Disable => FileSources::default(),
-            _ => FileSources::new(
-                parameters,
-                environment,
-                mode,
-                requires_certificate.is_some(),
-            ),
+            _ => FileSources::new(parameters, environment, requires_certificate.is_some()),
+        };
+        // A CA protects nothing if an impostor can decline TLS.
+        let mode = match mode {
+            TlsMode::Prefer if sources.has_roots() => TlsMode::Require,
+            mode => mode,
         };
         Ok(TlsSettings {
             mode,
@@ -111,10 +111,6 @@ impl TlsSettings {
             versions: versions(parameters)?,
             sources,
         })
-    }
-
-    pub fn has_roots(&self) -> bool {
-        self.sources.has_roots()
     }
 
     /// Adds TLS to sqlx's options. Returns `None` if sqlx lacks a feature that the URL asks for.
@@ -252,6 +248,7 @@ fn mode(parameters: &Parameters) -> Result<TlsMode, UrlError> {
         (Some(files::SYSTEM), Some(_)) => Err(UrlError::Conflict(
             "sslrootcert=system needs sslmode=verify-full",
         )),
+        (Some(_), None) => Ok(TlsMode::VerifyFull),
         (_, mode) => Ok(mode.unwrap_or(TlsMode::Prefer)),
     }
 }

@@ -17,7 +17,7 @@ use sqlx::{ConnectOptions, Row};
 
 use crate::host::{Address, Host, Requirements, socket_path};
 use crate::relay::AllowedMethods;
-use crate::tls::TlsSettings;
+use crate::tls::{TlsFiles, TlsSettings};
 use crate::{UrlError, UrlWarning};
 use files::PasswordFile;
 use parameters::Parameters;
@@ -67,6 +67,14 @@ impl ConnectionUrl {
         }
         let unsatisfied = "no host satisfies target_session_attrs";
         Err(failure.unwrap_or_else(|| sqlx::Error::Configuration(unsatisfied.into())))
+    }
+
+    /// Checks the files of the CAs and the revocation lists. Performs blocking I/O.
+    pub fn check_trust(&self) -> Result<(), sqlx::Error> {
+        match self.hosts.iter().find(|host| !host.address.is_socket()) {
+            Some(host) => Ok(TlsFiles::check_trust(&host.requirements.tls)?),
+            None => Ok(()),
+        }
     }
 
     fn parse_in(

@@ -45,9 +45,6 @@ use crate::{Location, SourceError, SourceOptions};
 
 /// The limit for the rows that a reader holds in memory together.
 const MAX_GROUP_MIB: usize = 256;
-#[cfg(feature = "postgres")]
-const OPTIONAL_VERIFICATION: &str = "turns TLS off if the certificate fails verification against sslrootcert or \
-    ~/.postgresql/root.crt: set sslmode=verify-full";
 
 /// The value of a `?` in a query.
 #[derive(Debug, Clone)]
@@ -56,19 +53,14 @@ pub enum Parameter {
     Text(String),
 }
 
-/// Returns a description of each part of a source's URL that has no effect, or an unsafe one.
+/// Returns a description of each part of a source's URL that has no effect.
 #[cfg_attr(not(feature = "postgres"), expect(unused_variables))]
 pub fn url_warnings(source: &str) -> Vec<String> {
     #[cfg(feature = "postgres")]
     if let Ok(url) = postgres::parse_url(source) {
         let address = postgres::address(&url);
         let describe = |warning| format!("the URL of {address} {warning}");
-        let mut warnings: Vec<_> = url.warnings.iter().map(ToString::to_string).collect();
-        // The server reports the fallback when it happens, but an import has no log.
-        if url.hosts.iter().any(|host| host.verifies_optionally()) {
-            warnings.push(OPTIONAL_VERIFICATION.to_owned());
-        }
-        return warnings.iter().map(describe).collect();
+        return url.warnings.iter().map(describe).collect();
     }
     Vec::new()
 }

@@ -23,8 +23,9 @@ pub fn bridge(
     let checks_name = match options.get_ssl_mode() {
         MySqlSslMode::VerifyIdentity => true,
         MySqlSslMode::VerifyCa => false,
-        // As in the `mysql` client, a CA file without a mode implies `verify_ca`.
-        _ if parameters.ca.is_some() && !parameters.has_mode => false,
+        MySqlSslMode::Disabled => return Ok(None),
+        // A CA file implies `verify_ca`. The `mysql` client ignores it beside a weaker mode.
+        _ if parameters.ca.is_some() => false,
         _ => return Ok(None),
     };
     let cas = parameters.ca.as_deref().map(TrustedCas::read).transpose()?;

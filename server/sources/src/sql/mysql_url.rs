@@ -12,7 +12,6 @@ const MODES: &str = "disabled, preferred, required, verify_ca, verify_identity";
 /// The TLS parameters of a URL, which sqlx does not report.
 #[derive(Default)]
 pub struct TlsParameters {
-    pub has_mode: bool,
     pub ca: Option<PathBuf>,
     pub certificate: Option<PathBuf>,
     pub key: Option<PathBuf>,
@@ -48,7 +47,6 @@ impl TlsParameters {
         let lower_case = name.to_ascii_lowercase();
         let file = match name {
             "ssl-mode" | "sslmode" => {
-                self.has_mode = true;
                 let is_known = MODES.split(", ").any(|it| it.eq_ignore_ascii_case(value));
                 return is_known.then_some(()).ok_or(SqlError::TlsMode(MODES));
             }

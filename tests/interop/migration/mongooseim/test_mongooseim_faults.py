@@ -124,6 +124,8 @@ def test_certificates_of_mysql(mariadb, new_target, tmp_path):
     socket = f"socket={mariadb.folder}/socket"
     for refused in verifying_name, f"{url}&ssl-ca={other.ca}", f"{url}&ssl-ca={other.ca}&{socket}", f"{url}&ssl-mode=verify_ca":
         assert "the peer's certificate" in failure(target, refused)
+    for mode in "preferred", "required":
+        assert "the peer's certificate" in failure(target, f"{url}&ssl-mode={mode}&ssl-ca={other.ca}")
 
     verifying = f"{database.url}?ssl-ca={own.ca}"
     assert "Access denied" in failure(target, verifying)

@@ -165,16 +165,6 @@ impl ServerCertVerifier for ServerVerifier {
     }
 }
 
-impl ServerRejection {
-    /// Returns whether a handshake has failed because of the peer's certificate.
-    pub fn is_cause_of(error: &rustls::Error) -> bool {
-        match error {
-            rustls::Error::Other(OtherError(cause)) => cause.is::<ServerRejection>(),
-            error => matches!(error, rustls::Error::InvalidCertificate(_)),
-        }
-    }
-}
-
 impl From<ServerRejection> for rustls::Error {
     fn from(rejection: ServerRejection) -> rustls::Error {
         OtherError(Arc::new(rejection)).into()
