@@ -20,6 +20,8 @@ x-environment: &environment
   MEERKAT__STORAGE__S3__ACCESS_KEY: meerkat
   MEERKAT__STORAGE__S3__SECRET_KEY: ${S3_PASSWORD:-}
   MEERKAT__MODULES__UPLOAD__STORE: s3
+  # For Prometheus. The port is not published.
+  MEERKAT__LISTEN__METRICS__0__IP: "::"
   CLUSTER_COOKIE: ${CLUSTER_COOKIE:-}
 
 x-node: &node

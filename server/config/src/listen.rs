@@ -233,8 +233,9 @@ words! {
 settings! {
     /// A listener for metrics and health checks.
     pub struct MetricsListener {
-        /// The IP address to listen on.
-        restart ip: IpAddr = ALL_ADDRESSES;
+        /// The IP address to listen on. Default: all addresses, but /metrics then answers only
+        /// loopback.
+        restart ip: Option<IpAddr> = None, like "\"127.0.0.1\"";
         /// The TCP port. 0 selects a free port. If this key is unset and the default port is in use
         /// (the Prometheus node exporter has the same default), the server starts without this
         /// listener.
@@ -247,6 +248,11 @@ settings! {
 }
 
 impl MetricsListener {
+    /// Returns the IP address to listen on.
+    pub fn bound_ip(&self) -> IpAddr {
+        self.ip.unwrap_or(ALL_ADDRESSES)
+    }
+
     /// Whether the server starts without this listener if it cannot bind the port.
     pub fn is_optional(&self) -> bool {
         !self.port_is_written.0 && self.port == MetricsListener::default().port

@@ -71,7 +71,7 @@ pub fn configured_ports(config: &Config, is_in_cluster: bool) -> Vec<ConfiguredP
     }
     for (index, at) in listen.metrics.iter().enumerate() {
         let need = need_if(at.is_optional(), PortNeed::Optional);
-        add(PortKind::Metrics, index, at.ip, at.port, need);
+        add(PortKind::Metrics, index, at.bound_ip(), at.port, need);
     }
     for (index, at) in listen.s2s.iter().enumerate() {
         let need = need_if(listen.s2s == default.s2s, PortNeed::Optional);

@@ -118,7 +118,9 @@ async fn of_server(config: &Config, listening: &Listening) -> Vec<Finding> {
 /// address, which behind NAT it cannot see.
 fn public_metrics(config: &Config, address: SocketAddr, key: &str) -> Option<Finding> {
     let is_open = if address.ip().is_unspecified() {
-        config.tls.acme.enabled
+        let is_explicit =
+            |it: &meerkat_config::MetricsListener| it.ip.is_some_and(|ip| ip.is_unspecified());
+        config.tls.acme.enabled && config.listen.metrics.iter().any(is_explicit)
     } else {
         is_public(address.ip())
     };

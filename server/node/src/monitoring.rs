@@ -8,7 +8,7 @@ use std::sync::{Arc, OnceLock, Weak};
 use meerkat_base::task::Task;
 use meerkat_config::Config;
 use meerkat_telemetry::health::Health;
-use meerkat_telemetry::http::{MetricsSource, serve};
+use meerkat_telemetry::http::{Audience, MetricsSource, serve};
 use meerkat_telemetry::metrics::Metrics;
 use meerkat_transport::listener::listen;
 use parking_lot::Mutex;
@@ -48,20 +48,24 @@ impl Monitoring {
         }
         let mut listeners = Vec::new();
         for (index, settings) in config.listen.metrics.iter().enumerate() {
-            let address = SocketAddr::new(settings.ip, settings.port);
+            let address = SocketAddr::new(settings.bound_ip(), settings.port);
             let refused = |source| StartError::Listen {
                 address,
                 key: format!("listen.metrics[{index}].port"),
                 source,
             };
-            let bound = listen(settings.ip, settings.port, BACKLOG).map_err(refused);
+            let bound = listen(settings.bound_ip(), settings.port, BACKLOG).map_err(refused);
             let Some(listener) = skip_if_default(bound, settings.is_optional())? else {
                 continue;
             };
-            listeners.push((listener.local_addr().map_err(refused)?, listener));
+            let audience = match settings.ip {
+                Some(_) => Audience::Everyone,
+                None => Audience::Loopback,
+            };
+            listeners.push((listener.local_addr().map_err(refused)?, listener, audience));
         }
         let mut addresses = Vec::new();
-        for (address, listener) in listeners {
+        for (address, listener, audience) in listeners {
             let node = self.node.clone();
             let look = move || {
                 _ = node
@@ -73,7 +77,7 @@ impl Monitoring {
                 metrics: metrics.clone(),
                 refresh: Arc::new(look),
             };
-            let serving = serve(listener, shown, self.health.clone());
+            let serving = serve(listener, audience, shown, self.health.clone());
             Task::job("metrics listener").spawn(async move { _ = serving.await });
             addresses.push(address);
         }

@@ -9,10 +9,11 @@ use std::time::Duration;
 
 use axum::Router;
 use axum::extract::State;
+use axum::extract::connect_info::{ConnectInfo, Connected};
 use axum::http::{HeaderMap, StatusCode, header};
-use axum::response::IntoResponse;
+use axum::response::{IntoResponse, Response};
 use axum::routing::get;
-use axum::serve::Listener;
+use axum::serve::{IncomingStream, Listener};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
@@ -35,13 +36,30 @@ pub struct MetricsSource {
     pub refresh: Arc<dyn Fn() + Send + Sync>,
 }
 
+/// The peers that may read the metrics and the causes of a failed readiness check, which name
+/// paths, hosts and API tokens.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Audience {
+    /// Only this machine.
+    Loopback,
+    /// Every peer that reaches the listener.
+    Everyone,
+}
+
 /// Serves the endpoints on `listener` until the future is dropped.
-pub async fn serve(listener: TcpListener, source: MetricsSource, health: Health) -> io::Result<()> {
+pub async fn serve(
+    listener: TcpListener,
+    audience: Audience,
+    source: MetricsSource,
+    health: Health,
+) -> io::Result<()> {
     let listener = LimitedListener {
         listener,
+        audience,
         permits: Arc::new(Semaphore::new(CONNECTIONS)),
     };
-    axum::serve(listener, router(source, health)).await
+    let service = router(source, health).into_make_service_with_connect_info::<Peer>();
+    axum::serve(listener, service).await
 }
 
 fn router(source: MetricsSource, health: Health) -> Router {
@@ -54,7 +72,15 @@ fn router(source: MetricsSource, health: Health) -> Router {
 
 /// Responds in OpenMetrics format if the client accepts it, as Prometheus does, and otherwise in
 /// the Prometheus text format.
-async fn exposition(State(shown): State<MetricsSource>, headers: HeaderMap) -> impl IntoResponse {
+async fn exposition(
+    State(shown): State<MetricsSource>,
+    ConnectInfo(peer): ConnectInfo<Peer>,
+    headers: HeaderMap,
+) -> Response {
+    if peer == Peer::Stranger {
+        let remedy = "to scrape the metrics from another machine, set `ip` in [[listen.metrics]]\n";
+        return (StatusCode::FORBIDDEN, remedy).into_response();
+    }
     (shown.refresh)();
     let metrics = shown.metrics;
     let wanted = headers
@@ -69,22 +95,41 @@ async fn exposition(State(shown): State<MetricsSource>, headers: HeaderMap) -> i
     } else {
         ("text/plain; version=0.0.4; charset=utf-8", metrics.text())
     };
-    ([(header::CONTENT_TYPE, content_type)], text)
+    ([(header::CONTENT_TYPE, content_type)], text).into_response()
 }
 
-async fn readiness(State(health): State<Health>) -> impl IntoResponse {
+async fn readiness(
+    State(health): State<Health>,
+    ConnectInfo(peer): ConnectInfo<Peer>,
+) -> impl IntoResponse {
     let status = if health.is_ready() {
         health.record_passed_probe();
         StatusCode::OK
+    } else if peer == Peer::Stranger {
+        return (StatusCode::SERVICE_UNAVAILABLE, "not ready\n".to_owned());
     } else {
         StatusCode::SERVICE_UNAVAILABLE
     };
     (status, health.report())
 }
 
+/// Whether the peer of a connection belongs to the listener's [`Audience`].
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Peer {
+    Admitted,
+    Stranger,
+}
+
+impl Connected<IncomingStream<'_, LimitedListener>> for Peer {
+    fn connect_info(stream: IncomingStream<'_, LimitedListener>) -> Peer {
+        stream.io().peer
+    }
+}
+
 /// A listener that limits the number and the idle time of its connections.
 struct LimitedListener {
     listener: TcpListener,
+    audience: Audience,
     permits: Arc<Semaphore>,
 }
 
@@ -98,9 +143,16 @@ impl Listener for LimitedListener {
             std::future::pending().await
         };
         let (stream, address) = Listener::accept(&mut self.listener).await;
+        let is_admitted =
+            self.audience == Audience::Everyone || address.ip().to_canonical().is_loopback();
         (
             Connection {
                 stream,
+                peer: if is_admitted {
+                    Peer::Admitted
+                } else {
+                    Peer::Stranger
+                },
                 idle: Box::pin(sleep(IDLE)),
                 _permit: permit,
             },
@@ -115,6 +167,7 @@ impl Listener for LimitedListener {
 
 struct Connection {
     stream: TcpStream,
+    peer: Peer,
     idle: Pin<Box<Sleep>>,
     _permit: OwnedSemaphorePermit,
 }
@@ -182,6 +235,7 @@ mod tests {
         };
         Task::isolated("test").spawn(serve(
             listener,
+            Audience::Loopback,
             MetricsSource {
                 metrics,
                 refresh: poll_state,

@@ -31,6 +31,7 @@ def many_connections(lab):
     resource.setrlimit(resource.RLIMIT_NOFILE, (HARD_LIMIT, hard_limit))
     # Anonymous logins without TLS need no accounts and little CPU time.
     server = lab.server("meerkat", f"--ulimit=nofile={SOFT_LIMIT}:{HARD_LIMIT}", MEERKAT__AUTH__DIRECTORY="anonymous",
+                        MEERKAT__LISTEN__METRICS__0__IP="::",
                         MEERKAT__LISTEN__C2S__0__TLS="none", MEERKAT__LIMITS__CONNECTIONS_PER_ADDRESS="none").wait_until_healthy()
     address, clients, started = server.address, [], time.monotonic()
     try:
