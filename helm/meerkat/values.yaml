@@ -218,7 +218,8 @@ s3:
   # A Secret that contains both keys under `accessKey` and `secretKey`.
   existingSecret: ""
 
-# A Secret whose key `ca.crt` contains the CAs that verify PostgreSQL, Redis, Kafka and S3. Empty: the image's CAs.
+# A Secret whose key `ca.crt` contains the CAs that verify PostgreSQL, Redis, Kafka and S3. An external PostgreSQL
+# then needs TLS, unless the URL in `rdbms.existingSecret` disables it. Empty: the image's CAs.
 caSecret: ""
 
 persistence:

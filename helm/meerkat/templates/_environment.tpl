@@ -31,10 +31,12 @@
 - { name: MEERKAT__C2S__PING_AFTER_SECONDS, value: {{ quote $ping }} }
 {{- end }}
 {{- $isMongooseim := include "meerkat.hasMongooseimConfig" . }}
-{{- if $isMongooseim }}
-# The probes need this listener. The admin listeners keep their addresses, because they may have no password.
+{{- /* The probes and Prometheus need this listener. */}}
+{{- if or $isMongooseim (not (regexMatch `(?m)^[^#\n]*(listen\.metrics\]\][^\[]*\n\s*ip *=|\bmetrics *= *\[ *(\]|\{[^}]*\bip *=))` (or .Values.config .Values.mimConfig ""))) }}
 - { name: MEERKAT__LISTEN__METRICS__0__IP, value: "::" }
-{{- else if and (include "meerkat.hasAdminService" .) (not (regexMatch "(?m)^[^#\n]*(listen\\.admin|\\badmin *= *\\[)" (or .Values.config .Values.mimConfig ""))) }}
+{{- end }}
+{{- /* MongooseIM's admin listeners keep their addresses, because they may have no password. */}}
+{{- if and (not $isMongooseim) (include "meerkat.hasAdminService" .) (not (regexMatch "(?m)^[^#\n]*(listen\\.admin|\\badmin *= *\\[)" (or .Values.config .Values.mimConfig ""))) }}
 - { name: MEERKAT__LISTEN__ADMIN__0__IP, value: "::" }
 {{- end }}
 {{- with .Values.hosts }}
@@ -47,6 +49,9 @@
 {{- if include "meerkat.database" . }}
 - { name: MEERKAT__STORAGE__MAIN, value: postgres }
 - { name: MEERKAT__STORAGE__POSTGRES__URL_FILE, value: /etc/meerkat/secrets/postgres-url }
+{{- if and $ca .Values.rdbms.existingSecret }}
+- { name: PGSSLROOTCERT, value: {{ $ca }} }
+{{- end }}
 {{- else if (.Values.sqlite).replicated }}
 - { name: MEERKAT__STORAGE__MAIN, value: sqlite }
 {{- end }}
@@ -66,8 +71,8 @@
 - { name: MEERKAT__STORAGE__REDIS__SENTINEL_PASSWORD_FILE, value: /etc/meerkat/secrets/sentinel-password }
 {{- end }}
 {{- end }}{{ end }}
-{{- with $ca }}
-- { name: MEERKAT__STORAGE__REDIS__AUTHORITY, value: {{ . }} }
+{{- if and $ca (contains "rediss://" (cat .url (.sentinel).url)) }}
+- { name: MEERKAT__STORAGE__REDIS__AUTHORITY, value: {{ $ca }} }
 {{- end }}
 {{- end }}{{ end }}
 {{- with .Values.kafka }}{{ if .brokers }}

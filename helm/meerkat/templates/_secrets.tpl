@@ -35,7 +35,9 @@
 {{- end -}}
 postgres://{{ replace "+" "%20" $login }}@{{ $host }}/{{ .Values.rdbms.database }}
 {{- $requiresTls := eq (toString .Values.rdbms.tls.required) "true" -}}
-{{- if and .Values.persistentDatabase (not (and .Values.caSecret (include "meerkat.databaseHost" .))) -}}
+{{- if and .Values.caSecret (include "meerkat.databaseHost" .) -}}
+?sslmode=verify-full&sslrootcert=/etc/meerkat/tls/ca.crt
+{{- else if .Values.persistentDatabase -}}
 {{- /* MongooseIM's chart does not verify the certificate. */ -}}
 {{- if and $requiresTls (include "meerkat.databaseHost" .) }}?sslmode=require{{ end -}}
 {{- else if $requiresTls -}}
