@@ -4,12 +4,20 @@ use std::net::IpAddr;
 use std::path::PathBuf;
 
 use crate::values::ALL_ADDRESSES;
-use crate::{HostedService, Limit, Secret, ServiceDomain, Tables, UrlPath, words};
+use crate::{Config, HostedService, Limit, Secret, ServiceDomain, Tables, UrlPath, words};
 
 /// The path of the WebSocket endpoint that the server advertises.
 pub const WEBSOCKET_PATH: &str = "/ws-xmpp";
 /// The path of the BOSH endpoint that the server advertises.
 pub const BOSH_PATH: &str = "/http-bind";
+
+impl Config {
+    /// Returns whether `general.http_url` shows that clients reach the HTTP listeners with TLS.
+    pub fn has_https_url(&self) -> bool {
+        let url = self.general.http_url.as_ref();
+        url.is_some_and(|url| url.as_str().starts_with("https://"))
+    }
+}
 
 settings! {
     /// XMPP over WebSocket (RFC 7395), at /ws-xmpp on the HTTP listeners.
@@ -24,9 +32,10 @@ settings! {
         /// The origins that may connect by WebSocket or BOSH in addition to the server's own, such
         /// as "https://chat.example.com". "*" allows all origins.
         now origins: Vec<String> = vec!["*".to_owned()];
-        /// Require TLS, at this server or at a trusted proxy, for WebSocket and BOSH. On
-        /// connections without TLS, only SCRAM is offered.
-        new require_tls: bool = false;
+        /// Require TLS, at this server or at a proxy, for WebSocket, BOSH, the site, and the
+        /// credentials of the HTTP APIs. Loopback, the domain "localhost", and callers of an admin
+        /// API with a private address are exempt.
+        new require_tls: bool = true;
     }
 }
 

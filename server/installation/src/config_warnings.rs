@@ -2,9 +2,10 @@
 //! `meerkatctl config convert` report it. It needs neither a server, nor a database, nor DNS.
 
 use meerkat_config::{
-    AuthBackend, ClientCertificates, Config, Domain, HttpListener, HttpTls, Mechanism, NameSource,
-    ReachLevel, TlsMode, is_local_host,
+    AdminService, AuthBackend, ClientCertificates, Config, Domain, HttpListener, HttpTls,
+    Mechanism, NameSource, ReachLevel, TlsMode, is_local_host,
 };
+use meerkat_net::dns::is_public;
 use meerkat_net::tls::{CertificateErrorKind, is_public_name, names_domain, pem};
 
 /// The most domains that one warning names.
@@ -31,6 +32,11 @@ enum Gap {
     )]
     NoMechanism(String),
     #[error(
+        "{0}: credentials from other machines are refused, because they would arrive without TLS; \
+         set tls = \"direct\", or list the proxy that terminates TLS in `trusted_proxies`"
+    )]
+    NoTls(String),
+    #[error(
         "admin.site: it has no effect without `modules.devices.account_page`, or if an entry of \
          `extra_paths` or `former_paths` takes its path or that of the account page"
     )]
@@ -55,6 +61,7 @@ pub fn warnings(config: &Config) -> Vec<String> {
     let gaps = (certificate_gap(config).into_iter())
         .chain(login_gap(config))
         .chain(shared_name_gaps(config))
+        .chain(tls_gaps(config))
         .chain((config.admin.site && !config.supports_admin_site()).then_some(Gap::NoAdminSite))
         .chain(listener_gaps(config));
     (files.iter().map(ToString::to_string))
@@ -119,6 +126,29 @@ fn shared_name_gaps(config: &Config) -> impl Iterator<Item = Gap> {
         })
 }
 
+/// Finds the listeners that other machines can use only without TLS.
+fn tls_gaps(config: &Config) -> Vec<Gap> {
+    if !config.modules.websocket.require_tls || config.has_https_url() {
+        return Vec::new();
+    }
+    let is_plain = |it: &HttpListener| it.tls == HttpTls::None && it.trusted_proxies.is_empty();
+    let has_users = (config.general.hosts.iter()).any(|host| host.as_str() != "localhost");
+    let mut gaps = Vec::new();
+    if has_users
+        && site_listeners(config).all(is_plain)
+        && site_listeners(config).any(|it| !it.ip.is_loopback())
+    {
+        gaps.push(Gap::NoTls("listen.http".to_owned()));
+    }
+    for (index, it) in config.listen.admin.iter().enumerate() {
+        let serves_users = has_users && it.serves.contains(&AdminService::GraphqlUser);
+        if is_plain(&it.as_http()) && (is_public(it.ip) || (serves_users && !it.ip.is_loopback())) {
+            gaps.push(Gap::NoTls(format!("listen.admin[{index}]")));
+        }
+    }
+    gaps
+}
+
 /// A way for clients to connect, with the properties that decide which mechanisms it offers.
 struct Channel {
     /// This server or a trusted proxy encrypts it.
@@ -161,10 +191,8 @@ fn channels(config: &Config) -> Vec<Channel> {
         accepts_certificates: false,
     });
     let (websocket, bosh) = (&config.modules.websocket, &config.modules.bosh);
-    let is_served = |channel: &Channel| {
-        (websocket.enabled || bosh.enabled) && (channel.is_encrypted || !websocket.require_tls)
-    };
-    tcp.chain(web.filter(is_served)).collect()
+    tcp.chain(web.filter(|_| websocket.enabled || bosh.enabled))
+        .collect()
 }
 
 /// Returns the HTTP listeners that serve more than a redirect.

@@ -14,7 +14,7 @@ from checks import ALL, BY_NAME, bad_servers, components, domains, outages, peer
 from checks import acme, addresses, installation, mongoose_push, pem_files, privacy, setup, trust  # noqa: F401
 from checks import apps, browsers, directories, doctor, logins, push, real_apps, services, web  # noqa: F401
 from checks import calls, everyday, groups, message_filter, reach, rich_messages, spam  # noqa: F401
-from checks import port_443, proxies, shared_port  # noqa: F401
+from checks import exposure, port_443, proxies, shared_port  # noqa: F401
 from checks.replays import conversations, dino, gajim, monal, siskin, slidge  # noqa: F401
 
 AT_A_TIME = 4

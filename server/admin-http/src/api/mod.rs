@@ -134,6 +134,9 @@ impl IntoResponse for ApiError {
             ApiError::Auth(
                 failure @ (AuthFailure::Missing | AuthFailure::Wrong | AuthFailure::Suspended),
             ) => (failure.status(), "unauthorized".to_owned()),
+            ApiError::Auth(failure @ AuthFailure::Unencrypted) => {
+                (failure.status(), Code::Forbidden.name())
+            }
             ApiError::Auth(failure @ AuthFailure::TooManyAttempts) => {
                 (failure.status(), Code::Limit.name())
             }

@@ -8,13 +8,13 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use axum::http::StatusCode;
-use axum::http::header::ORIGIN;
+use axum::http::header::{AUTHORIZATION, ORIGIN};
 use axum::http::request::Parts;
 use meerkat_admin::password::Password;
 use meerkat_admin::{Caller, HttpLogin, IdempotencyKey, Interface, Refusal};
 use meerkat_services::accounts::AccountError;
 use meerkat_services::admin_tokens;
-use meerkat_transport::http::client_address;
+use meerkat_transport::http::{client_address, may_carry_admin_credentials};
 use sha2::{Digest, Sha256};
 use xmpp_core::BareJid;
 
@@ -41,6 +41,11 @@ pub enum AuthFailure {
         "a restore has suspended the token; check `meerkatctl token list`, and run `meerkatctl token resume`"
     )]
     Suspended,
+    /// The credentials have crossed a network in plain text.
+    #[error(
+        "credentials are accepted only over HTTPS: set tls = \"direct\" on this listener, or list its proxy in trusted_proxies"
+    )]
+    Unencrypted,
     /// The client's address has reached a limit on failed logins.
     #[error("too many failed logins from this address; try again later")]
     TooManyAttempts,
@@ -56,6 +61,7 @@ impl AuthFailure {
             AuthFailure::Missing | AuthFailure::Wrong | AuthFailure::Suspended => {
                 StatusCode::UNAUTHORIZED
             }
+            AuthFailure::Unencrypted => StatusCode::FORBIDDEN,
             AuthFailure::TooManyAttempts => StatusCode::TOO_MANY_REQUESTS,
             AuthFailure::Unavailable(_) => StatusCode::SERVICE_UNAVAILABLE,
         }
@@ -75,6 +81,7 @@ impl AdminSite {
         interface: Interface,
     ) -> Result<Caller, AuthFailure> {
         let address = client_address(request);
+        self.require_tls(request)?;
         let caller = match Credentials::of(&request.headers) {
             Credentials::Bearer(token) => self.by_token(address, &token, interface).await?,
             Credentials::Basic(name, password) => {
@@ -91,6 +98,16 @@ impl AdminSite {
             idempotency_key: idempotency_key(request),
             ..caller
         })
+    }
+
+    /// Refuses a request whose credentials have crossed the internet in plain text.
+    pub fn require_tls(&self, request: &Parts) -> Result<(), AuthFailure> {
+        if request.headers.contains_key(AUTHORIZATION)
+            && !may_carry_admin_credentials(request, &self.admin.node.config())
+        {
+            return Err(AuthFailure::Unencrypted);
+        }
+        Ok(())
     }
 
     /// Checks the password of an XMPP account. Failures count as those of its XMPP logins do.

@@ -66,6 +66,7 @@ async fn authenticate(site: &AdminSite, request: &Parts) -> Result<Caller, ApiEr
         && let Ok(account) = BareJid::parse(&name)
         && !account.is_domain()
     {
+        site.require_tls(request)?;
         let login = site.check_account(request, &account, &password).await?;
         if !config.general.admins.contains(&account) {
             let why = format!("{account} is not in general.admins");

@@ -47,9 +47,9 @@ pub const DEFAULTS: &[MeerkatDefault] = &[
         decisions: [Converted; 3],
     },
     MeerkatDefault {
-        description: "Serves metrics without authentication",
-        keys: "listen.metrics.ip=::",
-        decisions: [Converted; 3],
+        description: "Serves health checks, and metrics to loopback",
+        keys: "listen.metrics.ip",
+        decisions: [Noted(notes::health_checks); 3],
     },
     MeerkatDefault {
         description: "Serves the admin API on loopback",
@@ -93,10 +93,14 @@ pub const DEFAULTS: &[MeerkatDefault] = &[
         decisions: [Converted; 3],
     },
     MeerkatDefault {
-        description: "Accepts them from any origin, and without TLS",
-        keys: "modules.websocket.origins=[*] modules.websocket.require_tls=false",
-        // MongooseIM checks no origin, and only its listeners for these two are converted.
+        description: "Accepts them from any origin",
+        keys: "modules.websocket.origins=[*]",
         decisions: [Same, Converted, Converted],
+    },
+    MeerkatDefault {
+        description: "Requires TLS for credentials over HTTP",
+        keys: "modules.websocket.require_tls=true",
+        decisions: [Converted; 3],
     },
     MeerkatDefault {
         description: "Offers PLAIN over them only with TLS, or behind a trusted proxy",

@@ -15,6 +15,13 @@ pub(super) fn admin_listener(_: &Config, draft: &mut Draft) {
     }
 }
 
+pub(super) fn health_checks(result: &Config, draft: &mut Draft) {
+    if result.listen.metrics.iter().any(|it| it.ip.is_none()) {
+        let message = "port 9100 serves health checks on all addresses, and metrics to loopback";
+        draft.note_setting("listen.metrics", Label::Changed, message);
+    }
+}
+
 pub(super) fn session_tickets(_: &Config, draft: &mut Draft) {
     draft.note_setting(
         "tls.session_tickets",
@@ -28,8 +35,9 @@ pub(super) fn session_tickets(_: &Config, draft: &mut Draft) {
 pub(super) fn plain_needs_tls(result: &Config, draft: &mut Draft) {
     let modules = &result.modules;
     let is_unencrypted = (modules.websocket.enabled || modules.bosh.enabled)
-        && !modules.websocket.require_tls
-        && result.listen.http.iter().any(|it| it.tls == HttpTls::None);
+        && (result.listen.http.iter()).any(|it| {
+            it.tls == HttpTls::None && (!modules.websocket.require_tls || it.ip.is_loopback())
+        });
     let has_only_plain = (result.general.hosts.iter()).any(|host| {
         result.auth_backend(host) != AuthBackend::Anonymous
             && result.mechanisms(host) == [Mechanism::Plain]

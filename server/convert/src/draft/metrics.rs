@@ -10,7 +10,7 @@ const KEY: &str = "listen.metrics";
 
 impl Draft {
     /// Binds the metrics to loopback if `is_local` or if clients cannot connect from elsewhere.
-    /// Otherwise they listen on all addresses, where a container's health checks need them.
+    /// Otherwise the default stays, because a container's health checks need all addresses.
     pub fn place_metrics(&mut self, is_local: bool) {
         let mut listeners = self.list(KEY).to_vec();
         if listeners.is_empty() {
@@ -19,8 +19,7 @@ impl Draft {
                 .iter()
                 .chain(self.list("listen.http"));
             if !is_local && clients.any(is_exposed) {
-                let message = "port 9100 serves metrics and health checks on all addresses, without authentication";
-                return self.note_setting(KEY, Label::MoreOpen, message);
+                return;
             }
             listeners.push(Table::new().into());
         } else if !is_local {

@@ -10,11 +10,13 @@ use crate::note::Label;
 use crate::tree::Node;
 
 const DEFAULT_METRICS_PORT: i64 = 9100;
+const REQUIRE_TLS: &str = "modules.websocket.require_tls";
 
 pub(super) fn convert(host: &Host<'_>, draft: &mut Draft) {
     let listeners = host.root.get("listen").child("http").items();
     draft.enable("bosh", false);
     draft.enable("websocket", false);
+    draft.set(REQUIRE_TLS, true);
     for listener in listeners {
         convert_listener(host, listener, draft);
     }
@@ -40,6 +42,11 @@ fn convert_listener(host: &Host<'_>, listener: &Node, draft: &mut Draft) {
             "max_connections",
             max_connections(listener.get("transport")),
         );
+    let is_user_api = |api: &&Node| api.get("schema_endpoint").text() == Some("user");
+    let serves_users = !bosh.is_empty() || !websocket.is_empty() || apis.iter().any(is_user_api);
+    if serves_users && !listener.get("tls").is_set() && is_exposed(listener) {
+        draft.set(REQUIRE_TLS, false);
+    }
     let displaced = if !bosh.is_empty() || !websocket.is_empty() {
         for (module, handlers) in [("bosh", bosh), ("websocket", websocket)] {
             for handler in handlers {

@@ -75,7 +75,6 @@ fn other_differences_ask_for_attention() {
     assert_each_warns(
         prosody::BASE,
         &[
-            ("", "listen.metrics: more open"),
             (
                 "storage = {archive = 'memory'}",
                 "storage.archive: action needed",

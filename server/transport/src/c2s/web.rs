@@ -14,6 +14,7 @@ use xmpp_core::sasl::TlsInfo;
 use super::negotiation::Negotiator;
 use super::{C2s, ListenerRate};
 use crate::admission::Permit;
+use crate::http::Protection;
 
 /// The origin of a request, as seen on the connection or as reported by a trusted proxy.
 #[derive(Clone)]
@@ -30,6 +31,8 @@ pub struct WebClient {
     pub peer: WebPeer,
     /// Set if the client reached this server at localhost without TLS.
     pub local_origin: Option<LocalOrigin>,
+    /// Decides on which domains the client may log in.
+    pub protection: Protection,
     /// The rate limit of the listener on which the client arrived.
     pub rate: ListenerRate,
 }
@@ -63,6 +66,7 @@ impl C2s {
         let WebClient {
             peer,
             local_origin,
+            protection,
             rate,
         } = client;
         self.router.metrics().connections_accepted.add(1);
@@ -79,6 +83,7 @@ impl C2s {
                 permit,
             )
             .with_local_origin(local_origin)
+            .with_protection(protection)
             .with_rate(rate)
             .run(until),
         );

@@ -59,6 +59,11 @@ async fn redirect(
     else {
         return empty(StatusCode::NOT_FOUND);
     };
+    redirect_to(&base, &uri)
+}
+
+/// Redirects a request to the same path below `base`.
+pub fn redirect_to(base: &str, uri: &Uri) -> Response<Body> {
     let path = uri
         .path_and_query()
         .map(|path| path.as_str())

@@ -29,7 +29,10 @@ pub struct Caller {
 /// The reason why a client may not use XMPP over HTTP. The message is the body of the response.
 #[derive(Debug, thiserror::Error)]
 pub enum AccessError {
-    #[error("This server accepts XMPP only over HTTPS")]
+    #[error(
+        "This server accepts logins only over HTTPS. If a proxy terminates TLS, list it in \
+         trusted_proxies, and make it send X-Forwarded-Proto"
+    )]
     TlsRequired,
     #[error("This origin is not allowed to connect")]
     OriginNotAllowed,
@@ -114,7 +117,8 @@ impl Caller {
     ) -> Result<WebClient, AccessError> {
         let settings = &config.modules.websocket;
         let peer = self.client(headers);
-        if settings.require_tls && peer.tls.is_none() {
+        let protection = self.protection(headers, config);
+        if !protection.suffices_for_some(config) {
             return Err(AccessError::TlsRequired);
         }
         let plain_host = self.host(headers).filter(|_| peer.tls.is_none());
@@ -127,6 +131,7 @@ impl Caller {
         let client = WebClient {
             peer,
             local_origin,
+            protection,
             rate,
         };
         let Some(origin) = headers.get(header::ORIGIN) else {
@@ -156,7 +161,7 @@ impl Caller {
 }
 
 /// Returns the values of all hops, from `X-Forwarded-*` and from `Forwarded`.
-fn forwarded<'a>(headers: &'a HeaderMap, name: &str) -> [Vec<&'a str>; 2] {
+pub fn forwarded<'a>(headers: &'a HeaderMap, name: &str) -> [Vec<&'a str>; 2] {
     let items = |header: String| {
         let items = headers
             .get_all(header)

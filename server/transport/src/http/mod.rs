@@ -15,6 +15,7 @@ mod download;
 mod host_meta;
 mod pages;
 pub mod probe;
+mod protection;
 mod range;
 mod response;
 mod upload;
@@ -28,6 +29,7 @@ use std::time::Duration;
 use arc_swap::ArcSwap;
 use axum::Router;
 use axum::http::uri::Authority;
+use axum::middleware::from_fn_with_state;
 use axum::routing::{MethodRouter, any, get};
 use hyper::Request;
 use hyper::body::Incoming;
@@ -53,6 +55,7 @@ pub use caller::client_address;
 use connection::TimeoutStream;
 pub use pages::admin::{AdminBackend, SiteAdministrator};
 pub use pages::{web_client_dir, web_client_page};
+pub use protection::{Protection, may_carry_admin_credentials};
 pub use response::NO_SCRIPTS;
 
 /// Limits for a request head: its size in bytes, and its number of headers.
@@ -106,8 +109,16 @@ impl Http {
         metrics: Arc<Metrics>,
     ) -> Arc<Http> {
         let config = &live.load_full();
+        let site = Arc::new(Site {
+            acme,
+            c2s: c2s.clone(),
+            uploads: uploads.clone(),
+            config: live,
+            admin_backend: OnceLock::new(),
+        });
+        let guard = from_fn_with_state(site.clone(), protection::guard_pages);
         let mut router = host_meta::router()
-            .merge(pages::router(config))
+            .merge(pages::router(config).route_layer(guard))
             .merge(probe::router());
         let on = &config.modules;
         if on.websocket.enabled {
@@ -125,13 +136,6 @@ impl Http {
                 any(bosh::answer),
             ));
         }
-        let site = Arc::new(Site {
-            acme,
-            c2s: c2s.clone(),
-            uploads: uploads.clone(),
-            config: live,
-            admin_backend: OnceLock::new(),
-        });
         let router = router.merge(acme::router()).with_state(site.clone());
         let redirecting_router = acme::redirecting_router().with_state(site.clone());
         let router = if config.modules.upload.enabled {

@@ -51,7 +51,8 @@ def named_nodes_without_a_database(lab):
 def join_commands_without_a_database(lab):
     """`join_cluster` and `cluster join` add running servers to a cluster on SQLite. A server with accounts needs `--discard`,
     and one with JOIN_CLUSTER=false refuses to join."""
-    one, two, three = lab.server("one", JOIN_CLUSTER="false", **COOKIE), lab.server("two", **COOKIE), lab.server("three", **COOKIE)
+    one = lab.server("one", JOIN_CLUSTER="false", **COOKIE)
+    two, three = lab.server("two", **COOKIE), lab.server("three", **COOKIE)
     for server in (one, two, three):
         server.wait_until_ready()
     assert "JOIN_CLUSTER=false" in one.ctl("join_cluster", "-f", "meerkat@two", code=1)

@@ -72,9 +72,9 @@ async def only_listed_pages_and_trusted_proxies_are_believed():
     async with http() as session, http(lab.PROXY) as proxy:
         await websocket(session, server, origin="https://friend.example")
         refusal, = await asyncio.gather(websocket(session, server, origin="https://foe.example"), return_exceptions=True)
-        posted = await session.post(f"http://{server.address}:5280/http-bind", headers={"Origin": "https://foe.example"})
+        posted = await session.post(f"https://{server.address}:5443/http-bind", headers={"Origin": "https://foe.example"})
         assert refusal.status == posted.status == 403
-        assert ">PLAIN<" not in (await websocket(session, server, "ws://{}:5280", headers=forwarded))[1]
+        assert (await session.post(f"http://{server.address}:5280/http-bind", headers=forwarded)).status == 403
         socket, features = await websocket(proxy, server, "ws://{}:5280", headers=forwarded)
         assert "-PLUS" not in features
         await ask(socket, Device(server, user).request("PLAIN", f"\0{user}\0secret"), "<bound")

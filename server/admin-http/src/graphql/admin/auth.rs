@@ -57,6 +57,7 @@ async fn by_domain_password(
     name: &str,
     password: &Password,
 ) -> Result<Caller, AuthFailure> {
+    site.require_tls(request)?;
     let jid = BareJid::parse(name).ok();
     let jid = jid.filter(|jid| jid.local() == Some("admin"));
     let jid = jid.ok_or(AuthFailure::Wrong)?;

@@ -11,7 +11,7 @@ mod stanza;
 use axum::http::request::Parts;
 use meerkat_admin::{Caller, Interface};
 use meerkat_base::future::Fut;
-use meerkat_transport::http::client_address;
+use meerkat_transport::http::{Protection, client_address};
 use serde_json::json;
 use xmpp_core::Jid;
 
@@ -72,6 +72,9 @@ fn authenticate<'a>(
         let jid = Jid::parse(&name).ok().filter(|jid| jid.local().is_some());
         let jid = jid.ok_or(AuthFailure::Wrong)?;
         let account = jid.bare();
+        if !Protection::of(request, &site.admin.node.config()).suffices_for(account.domain()) {
+            return Err(AuthFailure::Unencrypted);
+        }
         let login = site.check_account(request, &account, &password).await?;
         Ok(Identity {
             auth_info: json!({ "authStatus": "AUTHORIZED", "username": jid.as_str() }),

@@ -192,6 +192,7 @@ impl C2s {
         let WebClient {
             peer,
             local_origin,
+            protection,
             rate,
         } = client;
         let config = self.settings.load().config.clone();
@@ -239,6 +240,7 @@ impl C2s {
             WebClient {
                 peer,
                 local_origin,
+                protection,
                 rate,
             },
             None,

@@ -36,6 +36,7 @@ use super::settings::{ListenerRate, Settings};
 use super::task::{Connection, SessionTask};
 use super::{C2s, resume};
 use crate::admission::Permit;
+use crate::http::Protection;
 use crate::overload::refuse_login;
 use certificate::CertificateState;
 use login::LoginState;
@@ -55,6 +56,8 @@ pub struct Negotiator {
     /// Whether TLS is in use, here or at a trusted proxy.
     is_encrypted: bool,
     local_origin: Option<LocalOrigin>,
+    /// For WebSocket and BOSH. On other listeners, the TLS mode decides.
+    protection: Protection,
     rate: ListenerRate,
     /// Output that is flushed when there is no more input, so that pipelined requests cost one
     /// write.
@@ -124,6 +127,7 @@ impl Negotiator {
             registration: RegistrationState::default(),
             is_encrypted,
             local_origin: None,
+            protection: Protection::Sufficient,
             rate: ListenerRate::default(),
             unsent: Vec::new(),
             to: None,
@@ -137,6 +141,11 @@ impl Negotiator {
 
     pub fn with_local_origin(mut self, origin: Option<LocalOrigin>) -> Negotiator {
         self.local_origin = origin;
+        self
+    }
+
+    pub fn with_protection(mut self, protection: Protection) -> Negotiator {
+        self.protection = protection;
         self
     }
 
@@ -204,6 +213,11 @@ impl Negotiator {
                         let error = refuse_login(self.c2s.metrics());
                         self.negotiation.handle_error(error);
                     }
+                    Ok(Some(Frame::Header(header))) if self.needs_https(header.to.as_deref()) => {
+                        let error = StreamError::new(StreamCondition::PolicyViolation);
+                        let error = error.with_text("this domain accepts logins only over HTTPS");
+                        self.negotiation.handle_error(error);
+                    }
                     // Conversations tries the domain's next address only if it gets no stream header.
                     Ok(Some(_)) if self.c2s.router.is_out_of_service() => return true,
                     Ok(Some(frame)) => {
@@ -226,6 +240,12 @@ impl Negotiator {
                 },
             }
         }
+    }
+
+    /// Returns whether a stream to this domain is refused. A restarted stream may omit the domain.
+    fn needs_https(&self, to: Option<&str>) -> bool {
+        let domain = to.or(self.to.as_deref()).unwrap_or_default();
+        !self.protection.suffices_for(domain)
     }
 
     async fn flush(&mut self) -> Progress {

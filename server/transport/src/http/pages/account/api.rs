@@ -25,7 +25,7 @@ pub async fn sign_in(visit: Visit, body: Bytes) -> Answer {
     let (local, domain) = user.split_once('@').unwrap_or((user, &visit.domain));
     let jid =
         BareJid::new(Some(&escape_localpart(local)), domain).map_err(|_| SignInError::Wrong)?;
-    if !visit.may_carry_password() {
+    if !visit.may_carry_password() || !visit.protection.suffices_for(jid.domain()) {
         return Err(PageError::Unencrypted);
     }
     if visit.config.uses_single_sign_on(&jid) {

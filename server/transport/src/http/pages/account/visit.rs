@@ -20,7 +20,7 @@ use super::error::PageError;
 use crate::c2s::WebPeer;
 use crate::http::caller::Caller;
 use crate::http::response::text;
-use crate::http::{Site, domain_of};
+use crate::http::{Protection, Site, domain_of};
 
 pub const SESSION_COOKIE: &str = "meerkat-account";
 /// Words in `User-Agent`, each with its name. A browser also names those that it derives from.
@@ -46,6 +46,7 @@ pub struct Visit {
     pub config: Arc<Config>,
     pub headers: HeaderMap,
     pub peer: WebPeer,
+    pub protection: Protection,
     /// The served domain: that of the parameter `domain`, or else that of the host.
     pub domain: String,
     host: Option<Authority>,
@@ -63,6 +64,7 @@ impl FromRequestParts<Arc<Site>> for Visit {
             site: site.clone(),
             headers: parts.headers.clone(),
             peer: caller.client(&parts.headers),
+            protection: caller.protection(&parts.headers, &config),
             domain: domain_of(host.clone(), &config).to_owned(),
             query: parts.uri.query().unwrap_or_default().to_owned(),
             config,
@@ -73,6 +75,9 @@ impl FromRequestParts<Arc<Site>> for Visit {
             .and_then(|it| prepare_domain(&it).ok());
         if let Some(domain) = named.filter(|domain| visit.config.host(domain).is_some()) {
             visit.domain = domain;
+        }
+        if !visit.protection.suffices_for(&visit.domain) {
+            return Err(PageError::Unencrypted);
         }
         // Browsers send `Origin` with every POST.
         if !parts.method.is_safe() {
@@ -153,7 +158,11 @@ impl Visit {
 
     pub async fn any_session(&self) -> Result<BrowserSession, SignInError> {
         let cookie = self.cookie(SESSION_COOKIE).ok_or(SignInError::SignedOut)?;
-        self.access().browser_session(cookie).await
+        let session = self.access().browser_session(cookie).await?;
+        let is_protected = self.protection.suffices_for(session.jid.domain());
+        is_protected
+            .then_some(session)
+            .ok_or(SignInError::SignedOut)
     }
 
     /// All tabs share the cookie, so a page names its account in the parameter `account`.
