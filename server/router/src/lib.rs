@@ -469,6 +469,11 @@ impl Router {
                 Box::pin(self.peers().catch_up_with_table()).await;
             }
         }
+        if self.may_be_outdated(&routed)
+            && let Some(handled) = Box::pin(self.refuse_if_outdated(&routed)).await
+        {
+            return handled;
+        }
         match self.accounts.find(account).get().await {
             Ok(account) => routed.sender_account = account,
             Err(_) => return self.refuse(&routed, &routed.refusal_if_unchecked()),

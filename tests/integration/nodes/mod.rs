@@ -13,6 +13,7 @@ mod inbox;
 mod lagging_table;
 mod links;
 mod liveness;
+mod missed_changes;
 mod node_failure;
 mod presence;
 mod pubsub;

@@ -3,6 +3,8 @@
 //! The check runs where the stanza enters, because the room cannot distinguish a member's request
 //! from that of an admin command in the member's name, which may be exempt.
 
+use std::sync::Arc;
+
 use meerkat_router::Router;
 use meerkat_router::boundary::Boundary;
 use meerkat_router::hooks::RoutedStanza;
@@ -14,7 +16,7 @@ use super::record::is_room_of;
 use super::store_unavailable;
 
 /// Checks the users that a routed stanza for a room names.
-pub(super) async fn screen(routed: &RoutedStanza, router: &Router) -> Result<(), StanzaError> {
+pub(super) async fn screen(routed: &RoutedStanza, router: &Arc<Router>) -> Result<(), StanzaError> {
     let stanza = &routed.stanza;
     match (&stanza.from, &stanza.to) {
         (Some(from), Some(room)) if routed.is_subject_to(Boundary::Reach) => {
@@ -30,11 +32,13 @@ pub async fn check_named_users(
     room: &Jid,
     stanza: &Stanza,
     is_checked: impl Fn(&Jid) -> bool,
-    router: &Router,
+    router: &Arc<Router>,
 ) -> Result<(), StanzaError> {
     let mut users = named_users(stanza);
     users.retain(is_checked);
     for user in users {
+        let expired = router.expire_outdated([Some(&user)]).await;
+        expired.map_err(store_unavailable)?;
         for actor in [from, room] {
             let reachability = router
                 .reachability(actor, &user)

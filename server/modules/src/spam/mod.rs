@@ -112,6 +112,8 @@ impl SpamFilter {
 }
 
 impl MirrorSource<Snapshot> for SpamFilter {
+    const HAS_RIGHTS: bool = true;
+
     async fn read_copy(
         self: Arc<Self>,
         router: &Arc<Router>,

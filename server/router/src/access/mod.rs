@@ -10,6 +10,7 @@
 mod contact;
 mod credentials;
 mod ending;
+mod missed_changes;
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -65,6 +66,8 @@ pub(crate) struct AccessState {
     contact: ClusterContact,
     /// The time until which the store counts as unreadable.
     failed_until: AtomicU64,
+    /// The last time at which this node was known to have every change of the other nodes.
+    current_at: AtomicU64,
 }
 
 impl Session {

@@ -269,6 +269,25 @@ impl Accounts {
         }
     }
 
+    /// Makes the next lookup read the account, unless it was read since `time`. Returns whether it
+    /// will. A shared cache validates each lookup by itself.
+    pub(crate) fn expire_if_read_before(&self, jid: &BareJid, time: Instant) -> bool {
+        if self.shared.is_some() {
+            return false;
+        }
+        let mut shard = self.shard(jid).lock();
+        shard.peek_mut(jid).is_none_or(|entry| {
+            // `read` is rounded down, and `until` gives the exact time only until a renewal.
+            let is_renewed = self.renewal.second(entry.until - LIFETIME) != entry.read;
+            entry.is_stale |= if is_renewed {
+                self.renewal.start_of(entry.read) < time
+            } else {
+                entry.until < time + LIFETIME
+            };
+            entry.is_stale
+        })
+    }
+
     /// Returns a whole account from this node's own cache, and a time before its read began.
     fn peek(&self, jid: &BareJid) -> Option<(Arc<AccountInfo>, Instant)> {
         let mut shard = self.shard(jid).lock();

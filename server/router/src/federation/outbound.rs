@@ -89,6 +89,11 @@ impl Federation<'_> {
             return;
         }
         let mut routed = self.router.begin(stanza, Sender::Remote(receipt));
+        if self.router.may_be_outdated(&routed)
+            && (Box::pin(self.router.refuse_if_outdated(&routed)).await).is_some()
+        {
+            return;
+        }
         for hook in &self.router.modules().incoming {
             match hook.on_received(&mut routed, self.router).get().await {
                 Verdict::Pass => {}

@@ -18,10 +18,11 @@ use meerkat_base::task::{NextStep, StepResult};
 use meerkat_storage::Capability;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
-use tokio::time::{Instant, sleep_until};
+use tokio::time::{Instant, sleep_until, timeout};
 
 use super::{PeerReply, PeerRequest, Peers};
 use crate::Router;
+use crate::account_cache::renewal::LIFETIME;
 
 /// The time for which a writer honors a grant, and so its longest wait for an unresponsive node.
 const GRANTED: Duration = Duration::from_secs(2);
@@ -31,12 +32,17 @@ const RENEW_BEFORE: Duration = Duration::from_millis(500);
 const REPLY_TIMEOUT: Duration = Duration::from_secs(1);
 /// A node that was removed may write until it learns of that.
 const AFTER_DEPARTURE: Duration = Duration::from_secs(30);
+/// Routing checks the lease at this interval, and waits for its renewal for at most as long.
+pub(crate) const LEASE_MARGIN: Duration = Duration::from_millis(100);
+/// Younger data needs no lease, because a writer waits a second for a node that does not confirm.
+const RECENT: Duration = Duration::from_millis(900);
 
 #[derive(Default)]
 pub struct CacheLeases {
     granted: Mutex<BTreeMap<NodeId, Grant>>,
     held: Mutex<Held>,
     pub(super) renewal_wanted: Arc<Notify>,
+    renewal_ended: Notify,
 }
 
 struct Grant {
@@ -51,6 +57,10 @@ struct Held {
     nodes: Arc<[NodeId]>,
     /// The end of the lease that all of them have granted.
     until: Option<Instant>,
+    /// The last time at which this node learned that it may have missed an invalidation.
+    interrupted: Option<Instant>,
+    /// Whether the last renewal has failed.
+    has_failed: bool,
 }
 
 /// An invalidation of data that is already committed. Dropping it revokes the leases of the holders
@@ -130,6 +140,40 @@ impl Peers<'_> {
         }
     }
 
+    /// Revokes the leases of nodes that have not confirmed a change, and waits until they expire.
+    pub(crate) async fn end_leases_of(self, nodes: &[NodeId]) {
+        let mut invalidation = self.state().leases.begin_invalidation();
+        invalidation.holders.retain(|node| nodes.contains(node));
+        invalidation.end().await;
+    }
+
+    /// Returns the time before which cached data may lack a change that another node has confirmed
+    /// to its client, if there is such data.
+    pub(crate) async fn outdated_before(self, is_partitioned: bool) -> Option<Instant> {
+        let (router, leases) = (self.router, &self.state().leases);
+        if !router.capabilities().has(Capability::CacheLeases) {
+            return None;
+        }
+        let renewed = leases.renewal_ended.notified();
+        let mut is_held = router.holds_lease_for(LEASE_MARGIN);
+        // The lease of an idle node has expired, and costs less to renew than the data to read.
+        if !is_held && !router.cluster.has_down_node() && !leases.held.lock().has_failed {
+            let _ = timeout(LEASE_MARGIN, renewed).await;
+            is_held = router.holds_lease_for(LEASE_MARGIN);
+        }
+        let now = Instant::now();
+        if is_held {
+            let interrupted = leases.held.lock().interrupted?;
+            // By then, everything from before the interruption has expired.
+            (now < interrupted + LIFETIME).then(|| interrupted.min(now - RECENT))
+        } else if is_partitioned || !router.cluster.nodes().contains(&router.node) {
+            // No writer waits for a node that is down.
+            Some(now)
+        } else {
+            Some(now - RECENT)
+        }
+    }
+
     /// Answers the request of the node `to` for a lease.
     pub(super) fn grant_lease(self, to: NodeId) -> PeerReply {
         let (renewal, at) = (&self.router.accounts.renewal, Instant::now());
@@ -148,19 +192,23 @@ impl Peers<'_> {
 impl Router {
     /// Returns whether this node is alone or holds a lease. Renews one that ends soon.
     pub(crate) fn holds_lease(&self) -> bool {
+        // With a shared cache there are no audits, which find the writers outside the cluster.
+        let is_usable =
+            self.accounts.shared().is_none() && self.capabilities().has(Capability::CacheLeases);
+        (is_usable || *self.observe_nodes().0 == [self.node])
+            && self.holds_lease_for(Duration::ZERO)
+    }
+
+    fn holds_lease_for(&self, time: Duration) -> bool {
         let (nodes, until) = self.observe_nodes();
         if *nodes == [self.node] {
             return !self.cluster.has_down_node();
-        }
-        // With a shared cache there are no audits, which find the writers outside the cluster.
-        if self.accounts.shared().is_some() || !self.capabilities().has(Capability::CacheLeases) {
-            return false;
         }
         let now = Instant::now();
         if until < Some(now + RENEW_BEFORE) {
             self.peers.leases.renewal_wanted.notify_one();
         }
-        until > Some(now)
+        until > Some(now + time)
     }
 
     /// Returns the nodes that are up, and the end of the lease. A change of the nodes ends it.
@@ -196,14 +244,18 @@ pub(super) async fn renew(router: Arc<Router>) -> StepResult {
         .await;
     let count = |is_wanted: fn(&&PeerReply) -> bool| replies.iter().filter(is_wanted).count();
     let renewed = count(|reply| matches!(reply, PeerReply::Done));
+    let mut held = router.peers.leases.held.lock();
     // A missing reply may have been a new lease too.
     if renewed < others.len() {
         router.accounts.renewal.distrust_until(Instant::now());
+        router.accounts.renewal.record_loss();
+        held.interrupted = Some(Instant::now());
     }
-    if renewed + count(|reply| matches!(reply, PeerReply::NewLease)) < others.len() {
+    held.has_failed = renewed + count(|reply| matches!(reply, PeerReply::NewLease)) < others.len();
+    router.peers.leases.renewal_ended.notify_waiters();
+    if held.has_failed {
         return Ok(NextStep::Pause(REPLY_TIMEOUT));
     }
-    let mut held = router.peers.leases.held.lock();
     if held.nodes == nodes {
         held.until = Some(asked + HELD);
     }

@@ -55,6 +55,7 @@ use meerkat_base::task::NextStep;
 use tokio::time::Instant;
 
 use crate::Router;
+pub(crate) use cache_leases::LEASE_MARGIN;
 pub use commands::NodeCommand;
 pub(crate) use commands::encode_command;
 pub use orderly_stop::Departure;

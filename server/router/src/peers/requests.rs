@@ -11,6 +11,7 @@ use futures_util::future::join_all;
 use meerkat_base::future::Fut;
 use parking_lot::Mutex;
 use tokio::sync::oneshot;
+use tokio::time::{Instant, sleep_until};
 use xmpp_core::BareJid;
 
 use super::{PeerMessage, PeerReply, PeerRequest, Peers};
@@ -126,6 +127,7 @@ impl Peers<'_> {
             }
         }
         let request = PeerRequest::InvalidateAccounts { accounts };
+        let deadline = Instant::now() + INVALIDATION_TIMEOUT;
         let replies = self.request_from_each(&others, &request, INVALIDATION_TIMEOUT);
         // A node invalidates its cache before it can fail the request.
         invalidation.confirmed = replies.await.into_iter().map(|(node, _)| node).collect();
@@ -137,7 +139,13 @@ impl Peers<'_> {
                 "not all nodes confirmed an account invalidation in time"
             );
         }
+        let is_silent = |node| !invalidation.confirmed.contains(node) && self.is_running(*node);
+        let has_silent_node = others.iter().any(is_silent);
         invalidation.end().await;
+        // A full link fails the request at once, but its node still uses what it has just read.
+        if has_silent_node {
+            sleep_until(deadline).await;
+        }
     }
 
     /// Sends a request to several nodes concurrently, and returns the replies that arrive in time.

@@ -16,6 +16,9 @@ use crate::Router;
 pub trait MirrorSource<T>: Send + Sync + 'static {
     /// Whether a node fails to start without the copy. If not, its job keeps trying.
     const IS_REQUIRED: bool = true;
+    /// Whether the copy limits who may send to whom. A node that may have missed a change then reads
+    /// it before it stores a stanza.
+    const HAS_RIGHTS: bool = false;
 
     /// Reads a new copy from the store. `change` is the argument of [`Mirror::announce_change`],
     /// with which the source may update the present copy instead, or else null.
@@ -52,6 +55,7 @@ impl<T: Default + Send + Sync + 'static> Mirror<T> {
         self.refresher.start(
             router,
             S::IS_REQUIRED,
+            S::HAS_RIGHTS,
             Box::new(move |router, change| {
                 let (copy, source) = (copy.clone(), source.upgrade());
                 Box::pin(async move {

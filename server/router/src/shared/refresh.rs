@@ -9,7 +9,7 @@
 //! | The sender crashes before the announcement | Its poll |
 
 use std::collections::BTreeMap;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
@@ -44,6 +44,8 @@ pub(super) struct Refresher {
     pub(super) command: &'static str,
     timeout: Duration,
     started: OnceLock<(Weak<Router>, Read)>,
+    /// See [`MirrorSource::HAS_RIGHTS`](super::MirrorSource::HAS_RIGHTS).
+    has_rights: AtomicBool,
     /// Orders the requests for reads and the reads. A simulated clock gives them the same time.
     sequence: AtomicU64,
     /// Held during a read, so that the copy never goes back.
@@ -76,6 +78,20 @@ impl Router {
         let errors = join_all(all.into_iter().map(reload)).await;
         errors.into_iter().flatten().next().map_or(Ok(()), Err)
     }
+
+    /// Reads the mirrors with rights whose last read began before `time`.
+    pub(crate) async fn reload_rights_read_before(&self, time: Instant) -> Result<(), StoreError> {
+        let is_outdated = |it: &Arc<Refresher>| {
+            it.has_rights.load(Ordering::Relaxed) && *it.read_at.lock() < Some(time)
+        };
+        let all = self.refreshers.0.lock().clone();
+        for (refresher, _) in all {
+            if let Some(refresher) = refresher.upgrade().filter(is_outdated) {
+                refresher.load().await?;
+            }
+        }
+        Ok(())
+    }
 }
 
 impl Refresher {
@@ -84,6 +100,7 @@ impl Refresher {
             command,
             timeout,
             started: OnceLock::new(),
+            has_rights: AtomicBool::new(false),
             sequence: AtomicU64::new(1),
             reads: Default::default(),
             read_at: Default::default(),
@@ -92,7 +109,14 @@ impl Refresher {
         }
     }
 
-    pub(super) fn start(self: &Arc<Self>, router: &Arc<Router>, is_required: bool, read: Read) {
+    pub(super) fn start(
+        self: &Arc<Self>,
+        router: &Arc<Router>,
+        is_required: bool,
+        has_rights: bool,
+        read: Read,
+    ) {
+        self.has_rights.store(has_rights, Ordering::Relaxed);
         let _ = self.started.set((Arc::downgrade(router), read));
         router
             .refreshers
@@ -140,6 +164,9 @@ impl Refresher {
                 if !matches!(reply, Some(PeerReply::Command(result)) if result == "true") {
                     late.push(node);
                 }
+            }
+            if self.has_rights.load(Ordering::Relaxed) {
+                peers.end_leases_of(&late).await;
             }
             late
         })

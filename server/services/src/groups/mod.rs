@@ -595,6 +595,8 @@ impl Groups {
 }
 
 impl MirrorSource<AllGroups> for Groups {
+    const HAS_RIGHTS: bool = true;
+
     async fn read_copy(
         self: Arc<Self>,
         _: &Arc<Router>,

@@ -143,6 +143,7 @@ impl Room {
                 .find_route(self.jid.domain(), to.domain())
                 .map(drop);
         }
+        self.update_rights_of(to).await?;
         match self
             .router
             .accounts()

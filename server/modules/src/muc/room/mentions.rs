@@ -147,6 +147,9 @@ impl Room {
         let without_real_jids = self.without_real_jids(absent.iter());
         Task::isolated("mentions").spawn(async move {
             for account in absent {
+                if (router.expire_outdated([Some(&account.jid())]).await).is_err() {
+                    break;
+                }
                 if router.is_served(account.domain())
                     && let Ok(info) = router.accounts().find(&account).get().await
                     && BlockedAuthors::of(

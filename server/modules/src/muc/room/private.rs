@@ -38,6 +38,7 @@ impl Room {
         let recipient = self
             .occupant_named(to.resource().unwrap_or_default())?
             .clone();
+        self.update_rights_of(&recipient.newest().0.jid).await?;
         self.router
             .check_reach(&actor.jid, &recipient.newest().0.jid)
             .await?;
@@ -82,6 +83,12 @@ impl Room {
             },
         );
         Ok(())
+    }
+
+    /// Precedes a message that is stored for the user. The sender's node has checked only the room.
+    pub(super) async fn update_rights_of(&self, user: &Jid) -> Result<(), StanzaError> {
+        let expired = Box::pin(self.router.expire_outdated([Some(user)])).await;
+        expired.map(drop).map_err(store_unavailable)
     }
 
     /// Refuses a sender whose real JID the recipient sees and has blocked (XEP-0191 section 3.3).
