@@ -8,7 +8,7 @@ use meerkat_storage::archive::search_terms;
 use meerkat_storage::records::decode;
 use meerkat_storage::rooms::LISTING;
 use xmpp_core::forms::{self, Submitted, boolean_field, field, option, text_field, value};
-use xmpp_core::{BareJid, Element, ErrorType, StanzaError, ns};
+use xmpp_core::{BareJid, Element, ErrorType, Jid, StanzaError, ns};
 
 use super::record::Listing;
 use super::{archive_features, store_unavailable};
@@ -25,6 +25,7 @@ const MAX_SCANNED_ROOMS: usize = 20_000;
 
 pub async fn answer(
     domain: &str,
+    reader: &Jid,
     query: &Element,
     router: &Router,
 ) -> Result<Element, StanzaError> {
@@ -72,10 +73,19 @@ pub async fn answer(
                 )
             };
             Ok(Element::new("query", ns::DISCO_ITEMS)
-                .children(list(domain, Page::parse(query, PAGE)?, item, router).await?))
+                .children(list(domain, reader, Page::parse(query, PAGE)?, item, router).await?))
         }
         ns::CHANNEL_SEARCH => match Submitted::within(query) {
-            Some(form) => search(domain, form, Page::parse(query, SEARCH_PAGE)?, router).await,
+            Some(form) => {
+                search(
+                    domain,
+                    reader,
+                    form,
+                    Page::parse(query, SEARCH_PAGE)?,
+                    router,
+                )
+                .await
+            }
             None => Ok(Element::new("search", ns::CHANNEL_SEARCH).child(search_form())),
         },
         _ => Err(StanzaError::service_unavailable()),
@@ -86,6 +96,7 @@ pub async fn answer(
 /// more results.
 async fn list(
     domain: &str,
+    reader: &Jid,
     page: Page,
     item: impl Fn(&BareJid, Listing) -> Option<Element>,
     router: &Router,
@@ -102,6 +113,9 @@ async fn list(
             .map_err(store_unavailable)?;
         for (_, room, listing) in &chunk {
             last = room.to_string();
+            if router.needs_affiliation(reader, &room.jid()) {
+                continue;
+            }
             found.extend(
                 decode(listing)
                     .ok()
@@ -152,6 +166,7 @@ fn search_form() -> Element {
 
 async fn search(
     domain: &str,
+    reader: &Jid,
     form: Submitted<'_>,
     page: Page,
     router: &Router,
@@ -220,10 +235,8 @@ async fn search(
             .all(|word| known.iter().any(|known| known.contains(word)))
             .then(|| search_result_item(room, &listing))
     };
-    Ok(
-        Element::new("result", ns::CHANNEL_SEARCH)
-            .children(list(domain, page, item, router).await?),
-    )
+    Ok(Element::new("result", ns::CHANNEL_SEARCH)
+        .children(list(domain, reader, page, item, router).await?))
 }
 
 fn search_result_item(room: &BareJid, listing: &Listing) -> Element {

@@ -293,7 +293,7 @@ impl Rooms {
                     .await
             }
             None if is_set => Err(StanzaError::service_unavailable()),
-            None => discovery::answer(room.domain(), &query, router)
+            None => discovery::answer(room.domain(), &requester, &query, router)
                 .await
                 .map(Reply::Element),
             Some(_) if query.ns() == ns::PING => {

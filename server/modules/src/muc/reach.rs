@@ -12,7 +12,7 @@ use meerkat_router::reach::Reachability;
 use xmpp_core::{Element, Jid, Stanza, StanzaError, Type, ns};
 
 use super::light_service::LIGHT;
-use super::record::is_room_of;
+use super::record::is_member_of;
 use super::store_unavailable;
 
 /// Checks the users that a routed stanza for a room names.
@@ -41,7 +41,7 @@ pub async fn check_named_users(
         expired.map_err(store_unavailable)?;
         for actor in [from, room] {
             let reachability = router
-                .reachability(actor, &user)
+                .reachability_of_name(actor, &user)
                 .await
                 .map_err(store_unavailable)?;
             let Some(error) = reachability.error() else {
@@ -49,7 +49,7 @@ pub async fn check_named_users(
             };
             // Owners must be able to manage the members that an administrator has added.
             if stanza.type_ == Type::Set
-                && is_room_of(router.store(), &user.bare(), &room.bare())
+                && is_member_of(router.store(), &user.bare(), &room.bare())
                     .await
                     .map_err(store_unavailable)?
             {

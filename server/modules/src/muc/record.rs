@@ -209,8 +209,8 @@ pub async fn rooms_of(
     subscribed(items.await?)
 }
 
-/// Returns whether [`rooms_of`] would list this room.
-pub(super) async fn is_room_of(
+/// Returns whether the account is a member, an admin or an owner of the room.
+pub(super) async fn is_member_of(
     store: &dyn Store,
     account: &BareJid,
     room: &BareJid,
@@ -219,7 +219,8 @@ pub(super) async fn is_room_of(
         return Ok(false);
     };
     let items = store.affiliations_in(account, &[room.number]).await?;
-    Ok(!subscribed(items)?.is_empty())
+    let entries = subscribed(items)?;
+    Ok(entries.iter().any(|(.., member)| !member.is_registered()))
 }
 
 fn subscribed(
@@ -263,6 +264,9 @@ pub async fn readable_rooms(
     let mut rooms = subscribed(store.affiliations_in(account, among).await?)?;
     rooms.retain(|(_, room, _)| router.has_rooms_at(room.domain()));
     rooms.retain(|(_, room, _)| router.reaches(&room.jid(), &account.jid(), None));
+    rooms.retain(|(_, room, member)| {
+        !member.is_registered() || !router.needs_affiliation(&account.jid(), &room.jid())
+    });
     // Every MUC Light room admits its members and shows their JIDs, so its record is not needed.
     let light = rooms.extract_if(.., |(_, room, member)| {
         member.affiliation >= Affiliation::Member

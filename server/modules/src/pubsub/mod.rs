@@ -15,6 +15,7 @@ mod maintenance;
 pub mod node;
 pub(crate) mod pep;
 pub(crate) mod positions;
+mod reach;
 mod request;
 pub(crate) mod service;
 mod views;

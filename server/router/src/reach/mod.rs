@@ -103,6 +103,12 @@ impl Router {
         self.is_reach_limited() && (self.reach.policy.load()).is_narrower(account, service, self)
     }
 
+    /// Returns whether a room or a PubSub service admits anyone beyond the user's reach. The user then
+    /// needs an affiliation, which only someone within reach can give.
+    pub fn needs_affiliation(&self, user: &Jid, place: &Jid) -> bool {
+        self.is_reach_limited() && (self.reach.policy.load()).needs_affiliation(user, place, self)
+    }
+
     /// Returns whether two entities may exchange stanzas, without reading the store. `account` is
     /// that of either, and shows whether they are contacts. A service is never a contact, so it
     /// needs none.
@@ -136,6 +142,23 @@ impl Router {
         })
     }
 
+    /// Like [`Router::reachability`], for a request that would accept a name without an account. Its
+    /// refusal must not single out the limited accounts (delivery: no-account-probing).
+    pub async fn reachability_of_name(
+        &self,
+        from: &Jid,
+        name: &Jid,
+    ) -> Result<Reachability, StoreError> {
+        let reachability = self.reachability(from, name).await?;
+        let may_hide = reachability == Reachability::Reachable
+            && name.local().is_some()
+            && self.reach.policy.load().is_partly_limited(name.domain());
+        if may_hide && self.accounts.find(&name.bare()).get().await?.is_none() {
+            return Ok(Reachability::RecipientHidden);
+        }
+        Ok(reachability)
+    }
+
     /// Returns whether an account is [more limited](Router::is_more_limited) than a room or a
     /// service, and its level excludes `user`.
     pub async fn limit_excludes(
@@ -154,6 +177,14 @@ impl Router {
     /// Like [`Router::reachability`], but fails with the error for the sender.
     pub async fn check_reach(&self, from: &Jid, to: &Jid) -> Result<(), StanzaError> {
         match self.reachability(from, to).await {
+            Ok(reachability) => reachability.error().map_or(Ok(()), Err),
+            Err(_) => Err(crate::retry_later_error()),
+        }
+    }
+
+    /// Like [`Router::reachability_of_name`], but fails with the error for the sender.
+    pub async fn check_reach_of_name(&self, from: &Jid, name: &Jid) -> Result<(), StanzaError> {
+        match self.reachability_of_name(from, name).await {
             Ok(reachability) => reachability.error().map_or(Ok(()), Err),
             Err(_) => Err(crate::retry_later_error()),
         }

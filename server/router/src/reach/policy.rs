@@ -16,6 +16,8 @@ pub struct ReachPolicy {
     by_domain: HashMap<String, DomainRules>,
     /// The levels from groups, by the JID of a member, or by domain if everyone is a member.
     by_group: HashMap<String, Levels>,
+    /// The domains in which a group limits some of the accounts.
+    partly_limited: HashSet<String>,
 }
 
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -73,6 +75,15 @@ impl ReachPolicy {
             .entry(accounts.to_owned())
             .or_default()
             .add(level);
+        if let Some((_, domain)) = accounts.split_once('@')
+            && level != ReachLevel::All
+        {
+            self.partly_limited.insert(domain.to_owned());
+        }
+    }
+
+    pub(super) fn is_partly_limited(&self, domain: &str) -> bool {
+        self.partly_limited.contains(domain)
     }
 
     pub(super) fn lists(&self, account: &str) -> bool {
@@ -110,6 +121,17 @@ impl ReachPolicy {
         let stays_in_domain = other.domain || other.contacts;
         (own.contacts && !other.contacts)
             || (!stays_in_domain && (own.domain || (own.server && !other.server)))
+    }
+
+    /// See [`Router::needs_affiliation`].
+    pub(super) fn needs_affiliation(&self, user: &Jid, place: &Jid, router: &Router) -> bool {
+        let own = Party::of(user, router);
+        let Some(host) = own.host.filter(|_| own.is_account) else {
+            return false;
+        };
+        let rules = self.by_domain.get(host).unwrap_or(&self.general);
+        (self.levels_of(own, host, rules).contacts || self.is_narrower(user, place, router))
+            && !rules.excepts(Party::of(place, router))
     }
 
     /// See [`Router::reaches`].

@@ -290,6 +290,8 @@ async def reach_of_contacts_and_its_exemptions():
         admins = f"<query xmlns='{MUC}#owner'>{form({'muc#roomconfig_roomadmins': stranger.jid})}</query>"
         for to, query in ((room, grant), (room, admins), (group, light("create", stranger))):
             await juliet.ask(to, query, "not-allowed", type="set")
+    await enter(neighbor, room, "registration-required")
+    await site.ctl(f"muc addMembers --room {room} --users {neighbor.jid}")
     await enter(neighbor, room)
     await say(juliet, room, "to all")
     await neighbor.expect("to all")

@@ -23,6 +23,7 @@ impl Room {
         let entry = self.members.get(account);
         (affiliation >= Affiliation::Member || entry.is_some_and(Member::is_registered))
             && self.record.admits(affiliation, entry)
+            && !self.lacks_affiliation(account)
     }
 
     /// Returns the version of the password that an account is known to have.

@@ -76,7 +76,7 @@ impl Room {
             if invitation.name() == "invite" {
                 self.check_inviter(actor)?;
                 self.check_invitee(actor, &to).await?;
-                newcomers.extend(self.membership_for(&to));
+                newcomers.extend(self.membership_for(actor, &to));
             } else {
                 actor.require(Affiliation::None)?;
             }
@@ -159,10 +159,18 @@ impl Room {
         }
     }
 
-    /// Returns the membership that an invitation grants, if the invitee needs one to join.
-    fn membership_for(&self, invitee: &Jid) -> MemberChanges {
+    /// Returns the membership that an invitation grants, if the invitee needs one to join. In an
+    /// open room anyone may invite, but only an admin may add a member.
+    fn membership_for(&self, inviter: &Actor, invitee: &Jid) -> MemberChanges {
         let invitee = invitee.bare();
-        if self.record.config.members_only && self.affiliation_of(&invitee) == Affiliation::None {
+        let (affiliation, is_closed) = (
+            self.affiliation_of(&invitee),
+            self.record.config.members_only,
+        );
+        let admits_limited = (is_closed || inviter.affiliation >= Affiliation::Admin)
+            && affiliation != Affiliation::Outcast
+            && self.lacks_affiliation(&invitee);
+        if admits_limited || (is_closed && affiliation == Affiliation::None) {
             vec![(
                 invitee.clone(),
                 self.member_as(&invitee, Affiliation::Member),
@@ -182,7 +190,7 @@ impl Room {
         id: Option<&str>,
         invite: Element,
     ) -> Result<(), StanzaError> {
-        let membership = self.membership_for(&to);
+        let membership = self.membership_for(actor, &to);
         if membership.is_empty() && self.take_duplicate(actor, &to, &invite) {
             return Ok(());
         }

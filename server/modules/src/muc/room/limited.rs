@@ -1,8 +1,8 @@
-//! Keeps a limited account from opening a room to users beyond its reach (docs/features/reach.md).
+//! Keeps a limited account from meeting users beyond its reach in a room (docs/features/reach.md).
 //!
-//! A room admits a user who is not a member only if one of its owners reaches that user. The rule is
-//! applied to each request and never stored. It thus covers rooms that are older than the limit and
-//! inherited ones, and clients create their private groups as usual.
+//! A room admits a user who is not a member only if that user is not limited, and one of the owners
+//! reaches that user. The rule is applied to each request and never stored. It thus covers rooms that
+//! are older than the limit and inherited ones, and clients create their private groups as usual.
 
 use std::collections::BTreeSet;
 
@@ -24,6 +24,12 @@ impl Room {
     /// Returns whether the account has a narrower level than the room.
     pub(super) fn is_limited(&self, account: &BareJid) -> bool {
         self.router.is_more_limited(&account.jid(), &self.jid.jid())
+    }
+
+    /// Returns whether the user's own level keeps it out.
+    pub(super) fn lacks_affiliation(&self, user: &BareJid) -> bool {
+        self.router.needs_affiliation(&user.jid(), &self.jid.jid())
+            && self.own_affiliation(user) < Affiliation::Member
     }
 
     /// Returns whether the room has owners, and each is limited in a way that excludes the user.
@@ -69,10 +75,15 @@ impl Room {
         if !is_request || actor.is_operator || actor.occupant.is_some() {
             return Ok(());
         }
-        let is_outsider = self.is_outsider(&actor.jid.bare()).await;
+        let user = actor.jid.bare();
+        let is_outsider = self.is_outsider(&user).await;
         if is_outsider.map_err(store_unavailable)? && self.record.locked_until == 0 {
-            let error = StanzaError::registration_required();
-            return Err(error.with_text("the room is for members only"));
+            let why = if self.lacks_affiliation(&user) {
+                "your account is limited, so an owner or an admin of the room must make you a member"
+            } else {
+                "the room is for members only"
+            };
+            return Err(StanzaError::registration_required().with_text(why));
         }
         Ok(())
     }
@@ -163,7 +174,8 @@ impl Room {
     async fn is_outsider(&self, user: &BareJid) -> Result<bool, StoreError> {
         Ok(self.own_affiliation(user) < Affiliation::Member
             && !self.is_server_admin(&user.jid())
-            && self.is_beyond_owners(user).await?)
+            && self.exists()
+            && (self.lacks_affiliation(user) || self.is_beyond_owners(user).await?))
     }
 }
 

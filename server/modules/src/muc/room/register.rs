@@ -163,7 +163,9 @@ impl Room {
         if self.own_affiliation(&account) < Affiliation::Member {
             // The form can name any JID, whether or not it has applied.
             for party in [&actor.jid, &self.jid.jid()] {
-                self.router.check_reach(party, &account.jid()).await?;
+                self.router
+                    .check_reach_of_name(party, &account.jid())
+                    .await?;
             }
             let granted = vec![(account.clone(), self.member_as(&account, affiliation))];
             self.check_may_grant(actor, &granted, &self.record.config)

@@ -20,6 +20,7 @@ use crate::pubsub::access::{AccessModel, Rights};
 use crate::pubsub::cache::{Freshness, LastItem, LastItems};
 use crate::pubsub::config::{Field, NEVER, ON_PRESENCE};
 use crate::pubsub::node::{Node, NodeCursor, SUBSCRIBED};
+use crate::pubsub::reach::NodeReach;
 use crate::pubsub::{Pubsub, Request};
 
 /// Size limits for one catch-up, and for one node within it. The client must fetch the rest.
@@ -321,6 +322,11 @@ impl<'a> CatchUpReader<'a> {
             return Ok(());
         }
         let jid = &self.listener.jid;
+        if let Some(reach) = NodeReach::of(node, self.router)
+            && reach.excludes(jid).await?
+        {
+            return Ok(());
+        }
         let store = self.router.store();
         let owner = self.account(&node.at.service).await?;
         let own = store

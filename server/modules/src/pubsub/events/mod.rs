@@ -27,6 +27,7 @@ use xmpp_core::{BareJid, Jid, ns};
 
 use super::Pubsub;
 use super::node::Node;
+use super::reach::NodeReach;
 pub use catch_up::PendingRead;
 pub use event::{Event, Notice};
 pub use gaps::{Gaps, close_gaps};
@@ -93,11 +94,18 @@ impl Pubsub {
         let subscribers = self.cache.subscribers(node, router).await?;
         let service = node.at.service.jid();
         let reaches = |jid: &Jid| router.reaches(&service, jid, owner);
-        let subscribers = subscribers
+        let mut subscribers: Vec<Jid> = subscribers
             .iter()
             .filter(|jid| gate.rights_of(jid, true).may_read() && reaches(jid))
             .cloned()
             .collect();
+        if let Some(reach) = NodeReach::of(node, router) {
+            for jid in std::mem::take(&mut subscribers) {
+                if !reach.excludes(&jid).await? {
+                    subscribers.push(jid);
+                }
+            }
+        }
         let Some(owner) = owner else {
             return Ok(Audience {
                 subscribers,

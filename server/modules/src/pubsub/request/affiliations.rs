@@ -136,6 +136,16 @@ impl Request {
             }
         }
         wanted.retain(|jid, new| before.affiliation_of(jid) != *new);
+        let is_granted = |held| !matches!(held, Affiliation::None | Affiliation::Outcast);
+        let is_user_of_service = self.owner.is_none() && self.from.local().is_some();
+        for (jid, new) in &wanted {
+            // The affiliation would admit a limited account.
+            if is_user_of_service && is_granted(*new) && !is_granted(before.affiliation_of(jid)) {
+                self.router
+                    .check_reach_of_name(&self.from, &jid.jid())
+                    .await?;
+            }
+        }
         let mut node = before.clone();
         let mut change = before.change(&self.limits);
         let all = Arc::make_mut(&mut node.affiliations);

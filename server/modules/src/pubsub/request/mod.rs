@@ -31,6 +31,7 @@ use xmpp_core::{BareJid, Condition, Element, ErrorType, Jid, StanzaError, ns};
 use super::access::{AccessModel, Affiliation, Rights};
 use super::config::NodeConfig;
 use super::node::Node;
+use super::reach::NodeReach;
 use super::{Pubsub, error, unsupported};
 pub(super) use commit::Effect;
 pub use disco::FEATURES;
@@ -281,6 +282,11 @@ impl Request {
         if self.owner.is_some()
             && rights.access != AccessModel::Open
             && self.router.has_rooms_at(self.from.domain())
+        {
+            rights.affiliation = Affiliation::Outcast;
+        }
+        if let Some(reach) = NodeReach::of(node, &self.router)
+            && reach.excludes(&self.from).await.map_err(store_error)?
         {
             rights.affiliation = Affiliation::Outcast;
         }

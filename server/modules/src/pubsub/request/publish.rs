@@ -10,12 +10,12 @@ use meerkat_router::{retry_later_error, too_large_error};
 use meerkat_storage::StoreError;
 use meerkat_storage::pubsub::{ItemFilter, NodeChange, PubsubItem};
 use meerkat_telemetry::limit::LimitKind;
-use xmpp_core::{Condition, Element, Jid, StanzaError, forms, ns};
+use xmpp_core::{Condition, Element, StanzaError, forms, ns};
 
 use super::{NAME_BYTES, Request, name_in, node_not_found, store_error};
-use crate::pubsub::access::Affiliation;
 use crate::pubsub::config::{Field, NodeConfig};
 use crate::pubsub::node::Node;
+use crate::pubsub::reach::NodeReach;
 use crate::pubsub::{RATE_WINDOW, error, unsupported};
 
 impl Request {
@@ -44,7 +44,11 @@ impl Request {
             None => self.find_or_new(name, refusal).await?,
         };
         let rights = self.rights(&node).await?;
-        if !rights.may_publish() || self.is_beyond_an_owner(&node).await.map_err(store_error)? {
+        let is_beyond_an_owner = match NodeReach::of(&node, &self.router) {
+            Some(reach) => (reach.is_beyond_an_owner(&self.from).await).map_err(store_error)?,
+            None => false,
+        };
+        if !rights.may_publish() || is_beyond_an_owner {
             return Err(StanzaError::forbidden().with_text("you may not publish to this node"));
         }
         if options.is_some_and(|options| !node.config.is_restated_by(options)) {
@@ -86,27 +90,6 @@ impl Request {
             );
         }
         Ok(Some(answer))
-    }
-
-    /// Returns whether the level of an owner or of the creator excludes the sender. A limited
-    /// account could otherwise open a node of the service to strangers (docs/features/reach.md).
-    async fn is_beyond_an_owner(&self, node: &Node) -> Result<bool, StoreError> {
-        if self.owner.is_some() || !self.router.is_reach_limited() {
-            return Ok(false);
-        }
-        let owners = node.affiliations.iter();
-        let owners = owners.filter(|(_, affiliation)| **affiliation == Affiliation::Owner);
-        let creator = node.config.creator.as_deref();
-        let mut accounts = Vec::from_iter(owners.map(|(owner, _)| owner.jid()));
-        accounts.extend(creator.and_then(|creator| Jid::parse(creator).ok()));
-        let service = self.service.jid();
-        for account in &accounts {
-            let excludes = self.router.limit_excludes(account, &service, &self.from);
-            if excludes.await? {
-                return Ok(true);
-            }
-        }
-        Ok(false)
     }
 
     pub(in crate::pubsub) fn count_publish(&self) -> Result<(), StanzaError> {

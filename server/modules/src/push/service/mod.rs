@@ -206,7 +206,9 @@ impl PushModule {
         let account = iq.own(StanzaError::forbidden())?;
         // Push services are exempt from reach levels, but another user is none.
         if service.local().is_some() && router.is_served(service.domain()) {
-            router.check_reach(&account.jid.jid(), &service).await?;
+            router
+                .check_reach_of_name(&account.jid.jid(), &service)
+                .await?;
         }
         if let Some(rules) = &mut extensions.rooms {
             mute_unlisted(rules, &account.jid, router)
