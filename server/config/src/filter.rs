@@ -26,9 +26,9 @@ settings! {
         restart ca: Option<PathBuf> = None, like "\"/etc/meerkat/ca.pem\"";
         /// The maximum time for which an action waits for the service's decision.
         restart timeout_ms: u32 = 1_000, in 10..=30_000;
-        /// The outcome for an action on which the service does not decide: "allow" permits it
-        /// unchecked, and "reject" returns a temporary error to its sender.
-        now on_failure: FilterFallback = FilterFallback::Allow;
+        /// The outcome for an action on which the service does not decide: "reject" returns a
+        /// temporary error to its sender, and "allow" permits it unchecked.
+        now on_failure: FilterFallback = FilterFallback::Reject;
         /// The maximum number of concurrent requests from each node. Further actions wait, within
         /// `timeout_ms`. Remote senders and unauthenticated clients can use half of them.
         restart max_requests: u32 = 256, in 1..=10_000;

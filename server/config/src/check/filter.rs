@@ -4,7 +4,7 @@ use hyper::Uri;
 use hyper::header::HeaderValue;
 
 use super::Check;
-use crate::{Config, ConfigErrorKind, FilterCheck, FilterFallback, FilterFormat};
+use crate::{Config, ConfigErrorKind, FilterCheck, FilterFormat};
 
 impl Check<'_> {
     pub(super) fn filter(&mut self, config: &Config) {
@@ -14,13 +14,6 @@ impl Check<'_> {
             Some(url) if !is_request_url(url.reveal()) => self.malformed(
                 "modules.filter.url",
                 "an http or https URL without a user, such as \"http://127.0.0.1:8080/filter\"",
-            ),
-            // The operator expects that no message passes unchecked, but all would.
-            None if filter.on_failure == FilterFallback::Reject => self.report(
-                "modules.filter.url".into(),
-                ConfigErrorKind::RequiredBy {
-                    by: "modules.filter.on_failure = \"reject\"",
-                },
             ),
             None if has_other_checks => self.report(
                 "modules.filter.url".into(),

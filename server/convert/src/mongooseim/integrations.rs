@@ -176,6 +176,8 @@ fn convert_filter(host: &Host<'_>, draft: &mut Draft) {
     };
     draft.set("modules.filter.url", url);
     draft.set("modules.filter.format", "mongooseim");
+    // MongooseIM delivers a message on which the service does not decide.
+    draft.set("modules.filter.on_failure", "allow");
     draft.set(
         "modules.filter.timeout_ms",
         pool.get("request_timeout").integer().unwrap_or(2000),

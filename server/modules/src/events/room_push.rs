@@ -3,16 +3,17 @@
 //! Only the room's owner node emits them, so a cluster emits each once.
 
 use std::collections::BTreeMap;
+use std::collections::hash_map::Entry as MapEntry;
 use std::sync::{Arc, OnceLock};
 
-use ahash::HashSet;
+use ahash::{HashMap, HashSet};
 use cluster::{Entry, Presence, SessionId};
 use meerkat_base::task::Task;
 use meerkat_config::HostedService;
 use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::account_cache::privacy::Traffic;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder};
-use meerkat_router::hooks::{Delivered, OnDelivered, RoomMessage};
+use meerkat_router::hooks::{Delivered, MaybeReady, OnDelivered, RoomMessage};
 use meerkat_router::peers::{DESCRIBE_BATCH_SIZE, DetailsLookup, RemoteDetails};
 use meerkat_router::storable::forbids_storing;
 use meerkat_router::{Router, SessionLocation};
@@ -146,6 +147,25 @@ impl RoomPush {
 }
 
 impl MissedMessage {
+    /// Removes the recipients that the message filter rejects. `decided` has its answers for this
+    /// batch, by room and account.
+    async fn remove_rejected(&mut self, decided: &mut HashMap<(BareJid, BareJid), bool>) {
+        let (room, mut rejected) = (&self.summary.account, Vec::new());
+        for jid in self.recipients.keys() {
+            let is_allowed = match self.router.check_room_reader(room, jid) {
+                MaybeReady::Now(outcome) => outcome.is_ok(),
+                MaybeReady::Later(check) => match decided.entry((room.clone(), jid.clone())) {
+                    MapEntry::Occupied(known) => *known.get(),
+                    MapEntry::Vacant(new) => *new.insert(check.await.is_ok()),
+                },
+            };
+            rejected.extend((!is_allowed).then(|| jid.clone()));
+        }
+        for jid in &rejected {
+            self.recipients.remove(jid);
+        }
+    }
+
     async fn publish(&self, mutes: &Mutes, publisher: &BestEffortEvents) {
         let mut notification = self.notification.clone();
         for (done, (jid, recipient)) in self.recipients.iter().enumerate() {
@@ -259,12 +279,13 @@ async fn publish_batch(mut batch: Vec<MissedMessage>, publisher: &BestEffortEven
 matches!(details.of(**session), DetailsLookup::Known(known) if !known.is_hibernating)
 }));
     }
-    let mut keys = HashSet::default();
+    let (mut keys, mut decided) = (HashSet::default(), HashMap::default());
     for message in &mut batch {
         message.recipients.retain(|_, recipient| {
             let mut sessions = recipient.remote_sessions.iter();
             !sessions.any(|session| connected.contains(session))
         });
+        message.remove_rejected(&mut decided).await;
         keys.extend(
             message
                 .recipients

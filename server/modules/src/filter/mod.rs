@@ -106,6 +106,30 @@ impl MessageFilter {
         outcome
     }
 
+    /// Checks `room_join` for a user who gets a room's content without having asked for it.
+    pub(crate) async fn check_reader(
+        &self,
+        room: &BareJid,
+        reader: &BareJid,
+        router: &Router,
+    ) -> Result<(), StanzaError> {
+        let requester = if router.is_served(reader.domain()) {
+            let account = router.accounts().find(reader).get().await;
+            let account = account.map_err(|_| retry_later_error().with_text(UNAVAILABLE))?;
+            Requester::Account(reader.clone(), account.map(|account| account.number))
+        } else {
+            Requester::Domain(reader.domain().to_owned())
+        };
+        let from = reader.jid();
+        let action = CheckedAction::RoomJoin(RoomJoin {
+            from: &from,
+            room,
+            nick: None,
+            password: None,
+        });
+        self.check_action(&requester, action, router).await
+    }
+
     /// Checks a subscription request that the server sends because a user redeems an invitation.
     pub(crate) async fn allows_subscription(
         &self,

@@ -46,6 +46,8 @@ struct Approval<'a> {
     requester: Requester,
     from: &'a Jid,
     room: &'a BareJid,
+    /// Whether each new member needs `room_join`. In MUC Light, becoming a member is the only join.
+    checks_new_members: bool,
     /// The occupant JID and the password, if the stanza is a join.
     address: Option<Jid>,
     password: Option<String>,
@@ -67,14 +69,44 @@ impl Rooms {
         if let Some(filter) = &self.filter
             && let Some(requester) = Requester::of(routed)
         {
-            let effects = possible_effects(&stanza, self.is_light(room));
-            let approval = Approval::new(filter, requester, &from.jid, room, &stanza, effects);
+            let is_light = self.is_light(room);
+            let approval = Approval::new(filter, requester, &from.jid, room, &stanza, is_light);
             if !approval.unapproved.is_empty() {
                 return Box::pin(self.send_with_approval(approval, &from, stanza, router)).await;
+            }
+            if stanza.kind == Kind::Iq && filter.is_enabled(FilterCheck::RoomJoin) {
+                return Box::pin(self.send_and_redact(approval, &from, stanza, router)).await;
             }
         }
         self.send_request(room, from, Action::Stanza(stanza), router)
             .await
+    }
+
+    /// Clients query a room before they join it, so a rejected user gets the reply too, but without
+    /// the subject and the nicks.
+    async fn send_and_redact(
+        &self,
+        mut approval: Approval<'_>,
+        from: &OccupantSession,
+        stanza: Stanza,
+        router: &Arc<Router>,
+    ) -> Outcome {
+        let (room, action) = (approval.room, Action::Stanza(stanza));
+        let reply = self
+            .send_request(room, from.clone(), action, router)
+            .await?;
+        let entering = Effects {
+            enters: true,
+            ..Effects::default()
+        };
+        if let Reply::Element(element) = &reply
+            && let Some(redacted) = without_content(element)
+            && self.address_in(room, from).is_none()
+            && approval.obtain(entering, router).await.is_err()
+        {
+            return Ok(Reply::Element(redacted));
+        }
+        Ok(reply)
     }
 
     async fn send_with_approval(
@@ -113,15 +145,16 @@ impl Rooms {
 }
 
 impl<'a> Approval<'a> {
-    /// Keeps those of the `effects` whose checks are enabled and have no cached approval.
+    /// Keeps those of the stanza's possible effects whose checks are enabled and have no cached approval.
     fn new(
         filter: &'a MessageFilter,
         requester: Requester,
         from: &'a Jid,
         room: &'a BareJid,
         stanza: &Stanza,
-        effects: Effects,
+        is_light: bool,
     ) -> Approval<'a> {
+        let effects = possible_effects(stanza, is_light);
         let nick = stanza.to.as_ref().and_then(Jid::resource);
         let join = stanza.payload.get("x", ns::MUC);
         let mut approval = Approval {
@@ -129,6 +162,7 @@ impl<'a> Approval<'a> {
             requester,
             from,
             room,
+            checks_new_members: is_light && filter.is_enabled(FilterCheck::RoomJoin),
             address: nick.and_then(|nick| nick::address(room, nick).ok()),
             password: join.and_then(|x| Some(child_named(&x, "password")?.content())),
             listed: effects.invites.iter().cloned().collect(),
@@ -138,7 +172,7 @@ impl<'a> Approval<'a> {
         approval.unapproved.enters = approval.unapproved.enters
             && filter.is_enabled(FilterCheck::RoomJoin)
             && !filter.has_allowed(&approval.requester, &approval.join());
-        if !filter.is_enabled(FilterCheck::RoomInvite) {
+        if !filter.is_enabled(FilterCheck::RoomInvite) && !approval.checks_new_members {
             approval.unapproved.invites.clear();
         }
         approval
@@ -163,6 +197,11 @@ impl<'a> Approval<'a> {
                 self.filter
                     .check_action(&self.requester, action, router)
                     .await?;
+            }
+        }
+        if self.checks_new_members {
+            for member in &invitees {
+                self.filter.check_reader(room, member, router).await?;
             }
         }
         self.unapproved.creates &= !effects.creates;
@@ -202,6 +241,9 @@ fn possible_effects(stanza: &Stanza, is_light: bool) -> Effects {
         (_, Some(query)) if is_light && is_set && query.ns == LIGHT_AFFILIATIONS => {
             effects.invites.extend(light_members(&query.element()));
         }
+        (_, Some(query)) if is_light => {
+            effects.enters = stanza.type_ == Type::Get || matches!(query.ns, ns::MAM | MAM_1);
+        }
         _ if is_light || stanza.is_error() => {}
         (Kind::Presence, _) if stanza.type_ == Type::None && stanza.payload.has("x", ns::MUC) => {
             (effects.creates, effects.enters) = (true, true);
@@ -214,6 +256,9 @@ fn possible_effects(stanza: &Stanza, is_light: bool) -> Effects {
         (_, Some(query)) if is_for_room => match query.ns {
             // The archive requires the right to enter (XEP-0313 section 5.1.2).
             ns::MAM | MAM_1 => effects.enters = true,
+            // The lists of members and of hats.
+            ns::MUC_ADMIN if !is_set => effects.enters = true,
+            ns::COMMANDS => effects.enters = true,
             // A registered user gets mentions and push notifications without joining.
             ns::REGISTER if is_set => {
                 effects.enters = query.element().find("remove", ns::REGISTER).is_none();
@@ -227,6 +272,22 @@ fn possible_effects(stanza: &Stanza, is_light: bool) -> Effects {
         _ => {}
     }
     effects
+}
+
+/// Returns a room's disco result without its subject or its occupants, if it has them.
+fn without_content(result: &Element) -> Option<Element> {
+    let mut redacted = result.clone();
+    match result.ns() {
+        ns::DISCO_ITEMS if result.attribute("node").is_none() => redacted.retain(|_| false),
+        ns::DISCO_INFO => {
+            let mut form = result.find("x", ns::DATA_FORMS)?.clone();
+            form.retain(|field| field.attribute("var") != Some("muc#roominfo_subject"));
+            redacted.remove("x", ns::DATA_FORMS);
+            redacted.push(form);
+        }
+        _ => {}
+    }
+    (redacted != *result).then_some(redacted)
 }
 
 fn light_members(list: &Element) -> impl Iterator<Item = BareJid> {

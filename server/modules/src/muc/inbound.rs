@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use cluster::NodeId;
 use meerkat_base::future::Fut;
+use meerkat_config::FilterCheck;
 use meerkat_router::hooks::{
     IqResult, MaybeReady, OnAccountRemoval, OnRooms, OnSent, RoutedStanza, Sender, Verdict,
 };
@@ -51,6 +52,20 @@ impl OnRooms for Rooms {
             Err(error) => {
                 tracing::error!(node = from.0, %error, "failed to decode a MUC peer message")
             }
+        }
+    }
+
+    fn check_reader<'a>(
+        &'a self,
+        room: &'a BareJid,
+        reader: &'a BareJid,
+        router: &'a Router,
+    ) -> MaybeReady<'a, Result<(), StanzaError>> {
+        match &self.filter {
+            Some(filter) if filter.is_enabled(FilterCheck::RoomJoin) => {
+                MaybeReady::later(filter.check_reader(room, reader, router))
+            }
+            _ => MaybeReady::Now(Ok(())),
         }
     }
 }
@@ -386,6 +401,12 @@ impl Rooms {
         }
     }
 
+    /// Returns the occupant JID of a session of this node or of another server.
+    pub(super) fn address_in(&self, room: &BareJid, session: &OccupantSession) -> Option<Jid> {
+        let replica = self.replicas.lock().get(room).cloned()?;
+        replica.state.lock().address_of(session).cloned()
+    }
+
     /// Answers a self-ping (XEP-0410). A client rejoins on any error except those that leave its
     /// state unknown, so temporary errors are mapped to `remote-server-timeout`.
     async fn ping(
@@ -395,10 +416,7 @@ impl Rooms {
         occupant_session: OccupantSession,
         router: &Arc<Router>,
     ) -> Outcome {
-        let replica = self.replicas.lock().get(room).cloned();
-        let is_own = replica.is_some_and(|replica| {
-            replica.state.lock().address_of(&occupant_session) == stanza.to.as_ref()
-        });
+        let is_own = self.address_in(room, &occupant_session) == stanza.to;
         let outcome = match (is_own, self.is_partitioned()) {
             (true, false) => Ok(Reply::Done),
             (true, true) => Err(Outage::Quorum.error()),

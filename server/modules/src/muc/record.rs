@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use futures_util::future::join_all;
 use meerkat_base::time::Millis;
 use meerkat_config::HostedService;
 use meerkat_router::Router;
@@ -10,7 +11,7 @@ use meerkat_storage::records::{decode, encode};
 use meerkat_storage::rooms::{AFFILIATION, LISTING, ROOM};
 use meerkat_storage::{AccountNumber, ItemChange, MessageId, Store, StoreError};
 use serde::{Deserialize, Serialize};
-use xmpp_core::{BareJid, Jid, Stanza};
+use xmpp_core::{BareJid, ErrorType, Jid, Stanza};
 
 use super::affiliation::{Affiliation, Role};
 use super::config::RoomConfig;
@@ -310,7 +311,35 @@ pub async fn readable_rooms(
             }
         }
     }
-    Ok(readable)
+    without_rejected(readable, account, router).await
+}
+
+/// Removes the rooms for which the message filter rejects the account.
+async fn without_rejected(
+    mut rooms: Vec<ReadableRoom>,
+    account: &BareJid,
+    router: &Router,
+) -> Result<Vec<ReadableRoom>, StoreError> {
+    const CONCURRENT_CHECKS: usize = 16;
+    let mut rejected = Vec::new();
+    for chunk in rooms.chunks(CONCURRENT_CHECKS) {
+        let mut checks = Vec::new();
+        for room in chunk {
+            checks.push(router.check_room_reader(&room.jid, account).get());
+        }
+        for (outcome, room) in join_all(checks).await.into_iter().zip(chunk) {
+            match outcome {
+                Ok(()) => {}
+                Err(error) if error.type_ == ErrorType::Wait => {
+                    let reason = "the message filter has not decided on a room";
+                    return Err(StoreError::Unavailable(reason.to_owned()));
+                }
+                Err(_) => rejected.push(room.number),
+            }
+        }
+    }
+    rooms.retain(|room| !rejected.contains(&room.number));
+    Ok(rooms)
 }
 
 /// A cursor over the rooms of a domain, which reads them in pages.

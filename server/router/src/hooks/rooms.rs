@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use cluster::{NodeId, SessionId};
-use meerkat_base::future::Fut;
-use xmpp_core::{BareJid, Jid, Stanza};
+use meerkat_base::future::{Fut, MaybeReady};
+use xmpp_core::{BareJid, Jid, Stanza, StanzaError};
 
 use super::RoutedStanza;
 use crate::session::{Delivery, Session};
@@ -19,6 +19,28 @@ pub trait OnRooms: Send + Sync {
     fn hurry(&self, room: &BareJid, session: &Session, router: &Arc<Router>);
     /// Handles a message from another node. Runs on the link's task, and must not block.
     fn on_peer_message(&self, from: NodeId, message: &[u8], router: &Arc<Router>);
+    /// See [`Router::check_room_reader`].
+    fn check_reader<'a>(
+        &'a self,
+        room: &'a BareJid,
+        reader: &'a BareJid,
+        router: &'a Router,
+    ) -> MaybeReady<'a, Result<(), StanzaError>>;
+}
+
+impl Router {
+    /// Asks the message filter whether a user may get a room's content without a request to the room,
+    /// as in the inbox or a notification. The error is temporary if the filter has not decided.
+    pub fn check_room_reader<'a>(
+        &'a self,
+        room: &'a BareJid,
+        reader: &'a BareJid,
+    ) -> MaybeReady<'a, Result<(), StanzaError>> {
+        match &self.modules().rooms {
+            Some(rooms) => rooms.check_reader(room, reader, self),
+            None => MaybeReady::Now(Ok(())),
+        }
+    }
 }
 
 /// Learns of the changes to a room that end someone's access.

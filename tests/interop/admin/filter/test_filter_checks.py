@@ -1,4 +1,6 @@
 """The checks of `modules.filter.checks`, on every path by which a user can take the action."""
+import xml.etree.ElementTree as ET
+
 import pytest
 from meerkat_tests.filter_service import ALLOW, REJECT, Held
 from meerkat_tests.server import DOMAIN, unique
@@ -7,8 +9,9 @@ from meerkat_tests.xmpp import MAM, form
 from standardwebhooks import Webhook
 from support.filter_site import ACTIONS, REMOTE, Site, light_users
 from support.graphql import Enum, as_user
-from support.rooms import LIGHT, LIGHT_SERVICE, MUC, MUC_SERVICE, await_text, light_room
+from support.rooms import LIGHT, LIGHT_SERVICE, MUC, MUC_SERVICE, await_text, light_room, muc_room
 
+DISCO = "http://jabber.org/protocol/disco"
 JOIN = f"<x xmlns='{MUC}'/>"
 FORBIDDEN, VIOLATION = ("forbidden", REJECT["text"]), ("policy-violation", REJECT["text"])
 
@@ -186,3 +189,58 @@ def test_a_rejection_is_cached_until_it_expires(site):
     assert visit(site, site.romeo, lasting) == visit(site, site.romeo, brief) == FORBIDDEN
     eventually(lambda: visit(site, site.romeo, brief) is None, "the expiry")
     assert visit(site, site.romeo, lasting) == FORBIDDEN
+
+
+@pytest.mark.parametrize("create", [muc_room, light_room])
+def test_a_rejected_member_reads_nothing_of_a_room(site, log_in, create):
+    def conversations():
+        return site.server.post("inbox/listConversations", {"user": juliet.account.jid})
+
+    def post(body):
+        site.server.call(f"{category}/sendSystemMessage", room=room, body=body)
+
+    juliet, push = log_in(site.server.account("juliet")), log_in(site.server.account("push"))
+    category = "muc" if create is muc_room else "muc_light"
+    room = site.room(create, **({"set": ["membersonly=true"]} if create is muc_room else {}))
+    site.server.call(f"{category}/addMembers", room=room, users=[juliet.account.jid])
+    site.service.responses["room_join"] = REJECT
+    lists = f"<query xmlns='{MUC}#admin'><item affiliation='member'/></query>" if create is muc_room else f"<query xmlns='{LIGHT}#info'/>"
+    assert site.send("iq", room, lists, "get", juliet) == FORBIDDEN
+    assert site.send("iq", room, f"<query xmlns='{MAM}'/>", "set", juliet) == FORBIDDEN
+
+    juliet.set(f"<enable xmlns='urn:xmpp:push:0' jid='{push.jid}' node='juliet'/>")
+    juliet.stop()
+    eventually(lambda: not site.server.call("session/listUserSessions", user=juliet.account.jid), "Juliet's logout")
+    asked = len(site.service.requests)
+    post("for subscribers")
+    eventually(lambda: juliet.account.jid in [it.json["from"] for it in site.service.requests[asked:]], "the check")
+    assert conversations().status == 200 and room not in str(conversations().json)
+    push.sync()
+    assert not [stanza for stanza in push.stanzas if "urn:xmpp:push:0" in str(stanza)]
+
+    site.service.responses["room_join"] = 422
+    assert conversations().status == 503
+    site.service.reset()
+    assert room in str(conversations().json)
+    post("for her too")
+    push.sees(lambda stanza: "urn:xmpp:push:0" in str(stanza), "a notification")
+
+
+def test_a_rejected_user_discovers_neither_the_subject_nor_the_nicks(site, log_in):
+    def discover(session):
+        return "".join(ET.tostring(session.get(f"<query xmlns='{DISCO}#{kind}'/>", room), "unicode") for kind in ("info", "items"))
+
+    room, juliet = site.room(subject="Masks", set=["publicroom=true"]), log_in(site.server.account("juliet"))
+    site.romeo.join(room, "Pilgrim")
+    assert "Masks" in discover(juliet) and "Pilgrim" in discover(juliet)
+    site.service.default = REJECT
+    assert "muc_public" in (seen := discover(juliet)) and "Masks" not in seen and "Pilgrim" not in seen
+    assert "Masks" in discover(site.romeo) and "Pilgrim" in discover(site.romeo)
+
+
+def test_a_rejected_user_is_not_added_to_a_muc_light_room(site):
+    room, juliet = site.room(light_room), site.server.account("juliet").jid
+    site.service.responses["room_join"] = REJECT
+    assert site.send("iq", room, f"<query xmlns='{LIGHT}#affiliations'>{light_users(juliet)}</query>", "set") == FORBIDDEN
+    assert site.service.requests[-1].json["from"] == juliet
+    assert site.server.call("muc_light/listUserRooms", user=juliet) == []

@@ -37,9 +37,9 @@ def failures(server, reason):
     return metric(server, f'meerkat_filter_failures_total{{reason="{reason}"}}')
 
 
-@pytest.mark.parametrize("on_failure", [pytest.param("allow", marks=pytest.mark.long), "reject"])
+@pytest.mark.parametrize("on_failure", [pytest.param("allow", marks=pytest.mark.long), None])
 def test_on_failure_applies_after_the_timeout_and_in_time(service, start, on_failure):
-    server, romeo, juliet = start(timeout_ms=200, on_failure=on_failure)
+    server, romeo, juliet = start(timeout_ms=200, **({"on_failure": on_failure} if on_failure else {}))
     service.default = Held({"action": "reject"})
     started = time.monotonic()
     id = romeo.say(juliet.account.jid, "unchecked")
@@ -57,10 +57,10 @@ def test_on_failure_applies_after_the_timeout_and_in_time(service, start, on_fai
 @pytest.mark.long
 def test_a_reload_changes_on_failure_for_a_service_that_is_down(service, start):
     url = f"http://127.0.0.1:{free_port()}/filter"
-    server, romeo, juliet = start(url=url)
+    server, romeo, juliet = start(url=url, on_failure="allow")
     romeo.say(juliet.account.jid, "unchecked")
     juliet.hears("unchecked")
-    server.configure(service.settings(url=url, on_failure="reject"))
+    server.configure(service.settings(url=url))
     server.ctl("server", "reload")
     assert error_of(romeo, romeo.say(juliet.account.jid, "refused")) == UNAVAILABLE
     assert failures(server, "connection") == 2
@@ -168,7 +168,7 @@ def test_doctor_probes_the_service(service, start_server, is_running):
 
 @pytest.mark.long
 def test_doctor_warns_about_a_service_that_responds_without_decisions(service, start_server, name_server, log_in):
-    server = start_server({"general": {"name_servers": [name_server.address]}, **service.settings()})
+    server = start_server({"general": {"name_servers": [name_server.address]}, **service.settings(on_failure="allow")})
     service.default, juliet = 404, log_in(server.account("juliet"))
     while metric(server, CIRCUIT_OPEN) == 0 and failures(server, "status") < 20:
         body = unique("unchecked")
@@ -200,7 +200,6 @@ def test_concurrent_requests_are_limited(service, start, log_in):
     [
         ({"url": "backend.example/filter"}, "url"),
         ({"url": "http://user:hunter2@127.0.0.1/filter"}, "url"),
-        ({"on_failure": "reject"}, "url"),
         ({"checks": ["register"]}, "url"),
         ({"url": "http://127.0.0.1/", "checks": []}, "checks"),
         ({"url": "http://127.0.0.1/", "checks": ["room_join"], "format": "mongooseim"}, "checks"),

@@ -25,7 +25,7 @@ def test_a_graphql_service_allows_and_blocks_messages(start_server, log_in):
     with FilterService() as service:
         service.default = action("ALLOW")
         service.responses = {"blocked": action("BLOCK"), "error": {"errors": [{"message": "no"}]}, "crash": 500}
-        server = start_server(service.settings(format="mongooseim"))
+        server = start_server(service.settings(format="mongooseim", on_failure="allow"))
         romeo, juliet = log_in(server.account("romeo")), log_in(server.account("juliet"))
         room = create_light_room(romeo, juliet.account)
         for to, type in [(juliet.account.jid, "chat"), (room, "groupchat")]:

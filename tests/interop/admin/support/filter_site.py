@@ -35,7 +35,7 @@ class Site:
         self.service = running.enter_context(FilterService())
         self.receiver = running.enter_context(closing(Receiver("events")))
         self.component = component.Component()
-        shared = merge(self.service.settings(**{"checks": CHECKS, "on_failure": "reject", **keys}), {
+        shared = merge(self.service.settings(**{"checks": CHECKS, **keys}), {
             "modules": {"register": {"enabled": True, "registrations_per_address": "none"}, "invites": {"who": "everybody"}},
             "webhook": [self.receiver.settings(events=["message.accepted", "account", "room", "push"])],
             "component": self.component.settings["component"],

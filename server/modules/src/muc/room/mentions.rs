@@ -143,7 +143,7 @@ impl Room {
             .child(forwarded::with_delay(&copy, message.time));
         let notice = self.own_message(Type::None).with_child(&mentions);
         let router = self.router.clone();
-        let message = message.clone();
+        let (room, message) = (self.jid.clone(), message.clone());
         let without_real_jids = self.without_real_jids(absent.iter());
         Task::isolated("mentions").spawn(async move {
             for account in absent {
@@ -161,7 +161,14 @@ impl Room {
                 {
                     continue;
                 }
-                Box::pin(router.send(notice.clone().with_to(account.jid()))).await;
+                if router
+                    .check_room_reader(&room, &account)
+                    .get()
+                    .await
+                    .is_ok()
+                {
+                    Box::pin(router.send(notice.clone().with_to(account.jid()))).await;
+                }
             }
             drop(permit);
         });

@@ -118,6 +118,10 @@ impl Push {
             notification.nick = nick.cloned();
             notification.author.take_if(|_| is_anonymous);
             let in_room = joined.get(jid.as_str()).map_or(&[][..], Vec::as_slice);
+            let room = notification.from.bare();
+            if in_room.is_empty() && router.check_room_reader(&room, jid).get().await.is_err() {
+                continue;
+            }
             for device in &account.push {
                 let is_occupant = in_room.iter().any(|session| device.has_session(session))
                     && (!is_stale || session_of(device, &router.cluster().find(jid)).is_some());
