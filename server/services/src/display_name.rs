@@ -8,6 +8,7 @@ use std::sync::Arc;
 
 use meerkat_base::future::Fut;
 use meerkat_router::Router;
+use meerkat_router::boundary::Authority;
 use xmpp_core::{BareJid, Condition, Element, ErrorType, Stanza, StanzaError, Type, forms, ns};
 
 /// The maximum length of a name.
@@ -65,7 +66,11 @@ pub fn read<'a>(
     jid: &'a BareJid,
 ) -> Fut<'a, Result<String, DisplayNameError>> {
     Box::pin(async move {
-        let profile = Profile { router, jid };
+        let profile = Profile {
+            router,
+            jid,
+            authority: Authority::Server,
+        };
         let nick = profile.nickname().await?;
         if !nick.is_empty() || !has_vcards(router) {
             return Ok(nick);
@@ -76,14 +81,22 @@ pub fn read<'a>(
     })
 }
 
-/// Sets an account's name, and notifies its contacts.
+/// Sets an account's name, and notifies its contacts. The message filter checks a user's own choice.
 pub fn write<'a>(
     router: &'a Arc<Router>,
     jid: &'a BareJid,
     DisplayName(name): &'a DisplayName,
+    authority: Authority,
 ) -> Fut<'a, Result<(), DisplayNameError>> {
     Box::pin(async move {
-        let (profile, former) = (Profile { router, jid }, read(router, jid).await?);
+        let (profile, former) = (
+            Profile {
+                router,
+                jid,
+                authority,
+            },
+            read(router, jid).await?,
+        );
         // The cards come first, because the nickname's notification makes clients fetch them. An
         // account without a card gets none: its vCard is derived from the nickname, and so follows
         // later changes by clients that write only that.
@@ -158,6 +171,7 @@ impl CardFormat {
 struct Profile<'a> {
     router: &'a Arc<Router>,
     jid: &'a BareJid,
+    authority: Authority,
 }
 
 impl Profile<'_> {
@@ -250,6 +264,20 @@ impl Profile<'_> {
         Ok(self.request(Type::Get, &empty).await?.unwrap_or(empty))
     }
 
+    /// Sends a request through the *sent* hooks, and returns the reply.
+    async fn send_as_user(&self, iq: Stanza) -> Option<Stanza> {
+        let expected = self.router.expect_answer(&self.jid.jid())?;
+        let iq = iq.with_id(expected.id());
+        match (self
+            .router
+            .submit_from_api(Authority::User, iq.clone(), None))
+        .await
+        {
+            Ok(_) => expected.with_timeout().await,
+            Err(rejection) => iq.error_reply(&rejection.into()),
+        }
+    }
+
     async fn request(
         &self,
         type_: Type,
@@ -259,7 +287,11 @@ impl Profile<'_> {
             .with_from(self.jid.jid())
             .with_to(self.jid.jid())
             .with_child(query);
-        let reply = Box::pin(self.router.send_and_wait(iq)).await;
+        let reply = if type_ == Type::Set && self.authority == Authority::User {
+            Box::pin(self.send_as_user(iq)).await
+        } else {
+            Box::pin(self.router.send_and_wait(iq)).await
+        };
         let reply = reply.ok_or(DisplayNameError::Unavailable)?;
         match reply.error() {
             Some(StanzaError {

@@ -103,6 +103,21 @@ impl Replacement {
     }
 }
 
+/// Returns whether [`MessageText`] has all the text of this child.
+pub fn is_message_text(child: &ChildRef) -> bool {
+    matches!(child.name, "body" | "subject") || is_alternative_body(child)
+}
+
+/// Returns the text of an element and of its descendants.
+pub fn all_text(element: &Element) -> String {
+    if element.elements().next().is_none() {
+        return element.content();
+    }
+    let mut text = String::new();
+    flatten(element, &mut text, &mut Vec::new());
+    text.trim().to_owned()
+}
+
 fn is_part_of_body(child: &ChildRef) -> bool {
     child.name == "body" || is_alternative_body(child) || attachment_url(child).is_some()
 }

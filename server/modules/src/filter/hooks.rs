@@ -1,5 +1,5 @@
-//! The checks that need only the stanza: messages, the texts of requests to rooms, subscription
-//! requests and direct invitations.
+//! The checks that need only the stanza: messages, nicks, the texts that stanzas embed,
+//! subscription requests and direct invitations.
 //!
 //! A request is awaited in the *sent* hook, on the reader of the sender's session, or in the
 //! *incoming* hook, in the lane of a remote sender. That keeps a sender's stanzas in order
@@ -7,14 +7,15 @@
 
 use std::sync::Arc;
 
-use meerkat_config::{FilterCheck, FilterFormat};
+use meerkat_config::{FilterCheck, FilterFormat, HostedService};
 use meerkat_router::Router;
 use meerkat_router::hooks::registry::{Module, RegistryBuilder};
 use meerkat_router::hooks::{MaybeReady, OnReceived, OnSent, RoutedStanza, Verdict};
 use xmpp_core::{BareJid, Jid, Kind, Stanza, StanzaError, Type, ns};
 
+use super::action::rejection;
 use super::content::MessageText;
-use super::room_texts::RoomTexts;
+use super::embedded::EmbeddedTexts;
 use super::{CheckedAction, MessageFilter, Requester, RoomMembers};
 
 /// The enabled checks that apply to one stanza.
@@ -22,8 +23,11 @@ struct StanzaChecks {
     is_subscription: bool,
     /// The room of a direct invitation.
     invites_to: Option<BareJid>,
-    text: Option<(FilterCheck, MessageText)>,
-    room_texts: Option<(FilterCheck, Box<RoomTexts>)>,
+    /// The check for the remaining fields.
+    text_check: FilterCheck,
+    text: Option<MessageText>,
+    nick: Option<String>,
+    embedded: Option<Box<EmbeddedTexts>>,
 }
 
 impl Module for MessageFilter {
@@ -53,11 +57,15 @@ impl OnReceived for MessageFilter {
         routed: &'a mut RoutedStanza,
         router: &'a Arc<Router>,
     ) -> MaybeReady<'a, Verdict> {
-        let is_for_account_or_room = routed.stanza.to.as_ref().is_some_and(|to| {
-            to.local().is_some()
-                && (router.is_served(to.domain()) || router.has_rooms_at(to.domain()))
-        });
-        if is_for_account_or_room {
+        let is_for_users = routed
+            .stanza
+            .to
+            .as_ref()
+            .is_some_and(|to| match to.local() {
+                Some(_) => router.is_served(to.domain()) || router.has_rooms_at(to.domain()),
+                None => router.has_service_at(to.domain(), HostedService::Pubsub),
+            });
+        if is_for_users {
             self.screen(FilterCheck::RemoteMessage, routed, router)
         } else {
             MaybeReady::Now(Verdict::Pass)
@@ -70,9 +78,9 @@ impl MessageFilter {
         &'a self,
         text_check: FilterCheck,
         routed: &'a mut RoutedStanza,
-        router: &'a Router,
+        router: &'a Arc<Router>,
     ) -> MaybeReady<'a, Verdict> {
-        let checks = self.checks_for(text_check, &routed.stanza, router);
+        let checks = self.checks_for(text_check, routed, router);
         let Some((checks, requester)) = checks.and_then(|it| Some((it, Requester::of(routed)?)))
         else {
             return MaybeReady::Now(Verdict::Pass);
@@ -83,17 +91,24 @@ impl MessageFilter {
                 .await;
             // Archives are ordered by ID, and other messages have been saved in the meantime.
             routed.time = router.now();
-            outcome.map_or_else(Verdict::Refuse, |()| Verdict::Pass)
+            match outcome {
+                Ok(()) => Verdict::Pass,
+                Err(error) if routed.stanza.kind == Kind::Presence => {
+                    router.refuse_as_room(routed, &error);
+                    Verdict::Done
+                }
+                Err(error) => Verdict::Refuse(error),
+            }
         })
     }
 
     fn checks_for(
         &self,
         text_check: FilterCheck,
-        stanza: &Stanza,
+        routed: &RoutedStanza,
         router: &Router,
     ) -> Option<StanzaChecks> {
-        let settings = &self.live.load().modules.filter;
+        let (settings, stanza) = (&self.live.load().modules.filter, &routed.stanza);
         let applies = |check, kind| stanza.kind == kind && settings.checks.contains(&check);
         let is_subscription = applies(FilterCheck::Subscription, Kind::Presence)
             && stanza.type_ == Type::Subscribe
@@ -102,21 +117,24 @@ impl MessageFilter {
             .then(|| room_of_direct_invitation(stanza, router))
             .flatten();
         let text = applies(text_check, Kind::Message)
-            .then(|| (text_check, MessageText::of(stanza)))
-            .filter(|(_, text)| match settings.format {
+            .then(|| MessageText::of(stanza))
+            .filter(|text| match settings.format {
                 FilterFormat::Meerkat => text.body.is_some() || text.subject.is_some(),
                 FilterFormat::Mongooseim => text.body.is_some(),
             });
-        let room_texts = (applies(text_check, Kind::Iq)
-            && settings.format == FilterFormat::Meerkat)
-            .then(|| Some((text_check, Box::new(RoomTexts::of(stanza, router)?))))
-            .flatten();
-        let has_text = text.is_some() || room_texts.is_some();
+        let (mut nick, mut embedded) = (None, None);
+        if applies(text_check, stanza.kind) && settings.format == FilterFormat::Meerkat {
+            nick = new_nick(routed, router).map(str::to_owned);
+            embedded = EmbeddedTexts::of(stanza, router).map(Box::new);
+        }
+        let has_text = text.is_some() || nick.is_some() || embedded.is_some();
         (is_subscription || invites_to.is_some() || has_text).then_some(StanzaChecks {
             is_subscription,
             invites_to,
+            text_check,
             text,
-            room_texts,
+            nick,
+            embedded,
         })
     }
 
@@ -140,17 +158,41 @@ impl MessageFilter {
             });
             self.check_action(requester, action, router).await?;
         }
-        if let Some((check, texts)) = &checks.room_texts {
-            Box::pin(self.check_room_texts(*check, requester, stanza, texts, router)).await?;
+        let check = checks.text_check;
+        if let Some(nick) = &checks.nick {
+            let checked = self.check_embedded(check, requester, stanza, nick, false, router);
+            // The client would not recognize the room's reply for another nick.
+            if Box::pin(checked).await? != *nick {
+                return Err(rejection(check, None));
+            }
+        }
+        if let Some(texts) = &checks.embedded {
+            Box::pin(self.check_texts(check, requester, stanza, texts, router)).await?;
         }
         match &checks.text {
-            Some((check, text)) => {
-                self.check_message(*check, requester, stanza, text, router)
+            Some(text) => {
+                self.check_message(check, requester, stanza, text, None, router)
                     .await
             }
             None => Ok(()),
         }
     }
+}
+
+/// Returns the nick that a presence would give its sender in a room, unless it is the username. Any
+/// JID of another server may be a room's (XEP-0045 section 7.6).
+fn new_nick<'a>(routed: &'a RoutedStanza, router: &Router) -> Option<&'a str> {
+    let stanza = &routed.stanza;
+    if (stanza.kind, stanza.type_) != (Kind::Presence, Type::None) {
+        return None;
+    }
+    let (from, to) = (stanza.from.as_ref()?, stanza.to.as_ref()?);
+    let nick = to.resource().filter(|_| !router.is_served(to.domain()))?;
+    let rooms = router.modules().rooms.as_ref();
+    let is_known = (from.local()).is_some_and(|name| name.eq_ignore_ascii_case(nick))
+        || routed.session().is_some_and(|it| it.has_directed(to))
+        || rooms.is_some_and(|rooms| rooms.is_occupant(from, to, router));
+    (!is_known).then_some(nick)
 }
 
 /// Returns the local room to which a message invites directly (XEP-0249). Many clients and the user

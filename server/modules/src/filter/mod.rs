@@ -8,12 +8,12 @@ mod action;
 mod breaker;
 mod client;
 mod content;
+mod embedded;
 mod hooks;
 mod join_cache;
 mod protocol;
 mod quota;
 mod requester;
-mod room_texts;
 
 use std::sync::Arc;
 
@@ -22,16 +22,16 @@ use meerkat_config::{Config, FilterCheck, FilterFallback};
 use meerkat_net::http_client::HttpError;
 use meerkat_router::{Router, retry_later_error};
 use meerkat_telemetry::filter::FilterAction;
-use xmpp_core::{BareJid, Element, Stanza, StanzaError, Type, ns};
+use xmpp_core::{BareJid, Element, Kind, Stanza, StanzaError, Type, ns};
 
 use action::rejection;
 pub(crate) use action::{CheckedAction, RoomJoin, RoomMembers};
 use client::{FilterClient, NoDecision};
 use content::{MessageText, Replacement};
+use embedded::EmbeddedTexts;
 use join_cache::JoinCache;
 use protocol::Decision;
 pub(crate) use requester::Requester;
-use room_texts::RoomTexts;
 
 const UNAVAILABLE: &str = "the server's message filter is unavailable; try again later";
 
@@ -145,34 +145,81 @@ impl MessageFilter {
         self.check_action(requester, action, router).await.is_ok()
     }
 
-    /// Checks the texts of a request to a room as if they were the room's new subject.
-    async fn check_room_texts(
+    /// Checks a text of the stanza as if it were a message to the same recipient: the new subject of a
+    /// room, or else a body. Returns the text that may pass.
+    async fn check_embedded(
         &self,
         check: FilterCheck,
         requester: &Requester,
-        request: &mut Stanza,
-        texts: &RoomTexts,
+        stanza: &Stanza,
+        text: &str,
+        is_subject: bool,
+        router: &Router,
+    ) -> Result<String, StanzaError> {
+        let mut message = Stanza {
+            from: stanza.from.clone(),
+            to: stanza.to.clone(),
+            id: stanza.id.clone(),
+            ..Stanza::message(Type::None)
+        };
+        if stanza.kind == Kind::Message && !stanza.is_error() {
+            message.type_ = stanza.type_;
+        } else if let Some(to) = &stanza.to {
+            message.to = Some(to.to_bare());
+            if router.has_rooms_at(to.domain()) {
+                message.type_ = Type::Groupchat;
+            }
+        }
+        let name = if is_subject { "subject" } else { "body" };
+        message
+            .payload
+            .push(&Element::new(name, ns::CLIENT).text(text));
+        let (text, carrier) = (
+            MessageText::of(&message),
+            (!is_subject).then_some(stanza.kind),
+        );
+        self.check_message(check, requester, &mut message, &text, carrier, router)
+            .await?;
+        Ok(message
+            .payload
+            .text_of(name, ns::CLIENT)
+            .unwrap_or_default())
+    }
+
+    async fn check_texts(
+        &self,
+        check: FilterCheck,
+        requester: &Requester,
+        stanza: &mut Stanza,
+        texts: &EmbeddedTexts,
         router: &Router,
     ) -> Result<(), StanzaError> {
         let original = texts.joined();
-        let mut message = Stanza {
-            from: request.from.clone(),
-            to: request.to.clone(),
-            id: request.id.clone(),
-            ..Stanza::message(Type::Groupchat)
-        }
-        .with_child(&Element::new("subject", ns::CLIENT).text(&original));
-        let text = MessageText::of(&message);
-        self.check_message(check, requester, &mut message, &text, router)
-            .await?;
-        let subject = message.payload.text_of("subject", ns::CLIENT);
-        let subject = subject.unwrap_or_default();
-        if subject != original {
-            request.payload = texts.replaced(&subject).ok_or_else(|| {
-                tracing::warn!("rejected a request to a room: the filter's replacement has another number of lines");
+        let checked = self.check_embedded(
+            check,
+            requester,
+            stanza,
+            &original,
+            texts.are_of_room,
+            router,
+        );
+        let payload = match checked.await {
+            Ok(text) if text == original => return Ok(()),
+            Ok(text) => texts.replaced(stanza, &text).ok_or_else(|| {
+                tracing::warn!(
+                    "rejected a text: the filter's replacement has another number of lines"
+                );
                 rejection(check, None)
-            })?;
-        }
+            }),
+            Err(error) => Err(error),
+        };
+        // Nobody sends these again, and without them a user would appear online or offline for ever.
+        let must_arrive =
+            stanza.is_error() || (stanza.kind == Kind::Presence && stanza.type_ != Type::Subscribe);
+        stanza.payload = match payload {
+            Err(_) if must_arrive => texts.removed(stanza),
+            payload => payload?,
+        };
         Ok(())
     }
 
@@ -182,11 +229,12 @@ impl MessageFilter {
         requester: &Requester,
         message: &mut Stanza,
         text: &MessageText,
+        carrier: Option<Kind>,
         router: &Router,
     ) -> Result<(), StanzaError> {
         let config = self.live.load_full();
         let settings = &config.modules.filter;
-        let request = protocol::message_request(check, settings.format, message, text);
+        let request = protocol::message_request(check, settings.format, message, text, carrier);
         let response = self
             .client
             .decide(requester, request, settings, router)

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use meerkat_config::{FilterCheck, FilterFormat};
 use serde_json::{Value, json};
-use xmpp_core::{BareJid, Jid, Stanza, ns};
+use xmpp_core::{BareJid, Jid, Kind, Stanza, ns};
 
 use super::CheckedAction;
 use super::content::{MessageText, Replacement};
@@ -51,11 +51,13 @@ pub fn content_type(format: FilterFormat) -> &'static str {
     }
 }
 
+/// `carrier` is the kind of the actual stanza, if `message` only stands for its embedded texts.
 pub fn message_request(
     check: FilterCheck,
     format: FilterFormat,
     message: &Stanza,
     text: &MessageText,
+    carrier: Option<Kind>,
 ) -> String {
     let from = message.from.as_ref().map_or("", Jid::as_str);
     let to = match &message.to {
@@ -65,7 +67,7 @@ pub fn message_request(
     };
     let body = text.body.as_deref().unwrap_or_default();
     let xml = xml_of(message);
-    let request = match format {
+    let mut request = match format {
         FilterFormat::Meerkat => json!({
             "check": check.as_str(),
             "from": from,
@@ -89,6 +91,9 @@ pub fn message_request(
             },
         }),
     };
+    if let Some(kind) = carrier {
+        request["carrier"] = kind.as_str().into();
+    }
     request.to_string()
 }
 

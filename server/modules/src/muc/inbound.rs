@@ -55,6 +55,11 @@ impl OnRooms for Rooms {
         }
     }
 
+    fn is_occupant(&self, session: &Jid, address: &Jid, router: &Router) -> bool {
+        let session = occupant_session_for_jid(session, router);
+        self.address_in(&address.bare(), &session).as_ref() == Some(address)
+    }
+
     fn check_reader<'a>(
         &'a self,
         room: &'a BareJid,

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use meerkat_router::Router;
+use meerkat_router::boundary::Authority;
 use meerkat_services::display_name::{self, DisplayName};
 use xmpp_core::forms::Submitted;
 use xmpp_core::{BareJid, Element, StanzaError, ns};
@@ -20,7 +21,7 @@ pub fn read(query: &Element) -> Result<Option<DisplayName>, StanzaError> {
 /// Stores the name. The account exists in any case, and its user can set the name later.
 pub async fn store(name: Option<&DisplayName>, jid: &BareJid, router: &Arc<Router>) {
     if let Some(name) = name
-        && let Err(error) = display_name::write(router, jid, name).await
+        && let Err(error) = display_name::write(router, jid, name, Authority::User).await
     {
         tracing::info!(%jid, %error, "failed to store the display name of a new account");
     }

@@ -19,6 +19,8 @@ pub trait OnRooms: Send + Sync {
     fn hurry(&self, room: &BareJid, session: &Session, router: &Arc<Router>);
     /// Handles a message from another node. Runs on the link's task, and must not block.
     fn on_peer_message(&self, from: NodeId, message: &[u8], router: &Arc<Router>);
+    /// Returns whether a session of this node or of another server has this occupant JID.
+    fn is_occupant(&self, session: &Jid, address: &Jid, router: &Router) -> bool;
     /// See [`Router::check_room_reader`].
     fn check_reader<'a>(
         &'a self,

@@ -35,7 +35,7 @@ impl Router {
             routed.is_recipient_hidden = true;
             return None;
         }
-        Some(self.refuse_unreachable(routed, &error))
+        Some(self.refuse_as_room(routed, &error))
     }
 
     /// Screens a stanza before its recipient is looked up.
@@ -90,11 +90,12 @@ impl Router {
             }
             Kind::Iq if is_account && to.is_bare() => Box::pin(self.iq(*routed, to)).await,
             Kind::Presence if is_account || routed.stanza.type_ != Type::None => Handled::Now,
-            Kind::Iq | Kind::Presence => self.refuse_unreachable(&routed, &unavailable()),
+            Kind::Iq | Kind::Presence => self.refuse_as_room(&routed, &unavailable()),
         }
     }
 
-    fn refuse_unreachable(self: &Arc<Self>, routed: &RoutedStanza, error: &StanzaError) -> Handled {
+    /// Sends the error for a stanza. A join gets it in the form that a room would use.
+    pub fn refuse_as_room(self: &Arc<Self>, routed: &RoutedStanza, error: &StanzaError) -> Handled {
         let stanza = &routed.stanza;
         // Clients recognize the reply to a join by its `<x/>` (XEP-0045 section 7.2.5).
         let is_join = stanza.kind == Kind::Presence && stanza.payload.has("x", ns::MUC);

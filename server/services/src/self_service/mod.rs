@@ -11,6 +11,7 @@ use arc_swap::ArcSwap;
 use meerkat_base::future::Fut;
 use meerkat_config::{AuthBackend, Config};
 use meerkat_router::Router;
+use meerkat_router::boundary::Authority;
 use meerkat_storage::StoreError;
 use xmpp_core::{BareJid, ns};
 
@@ -139,7 +140,8 @@ impl SelfService {
     pub async fn set_name(&self, jid: &BareJid, name: &str) -> Result<(), SelfServiceError> {
         require(self.allowed(jid)?.name)?;
         let (router, jid, name) = (self.router()?, jid.clone(), DisplayName::new(name)?);
-        let write = async move { Ok(display_name::write(&router, &jid, &name).await) };
+        let write =
+            async move { Ok(display_name::write(&router, &jid, &name, Authority::User).await) };
         Ok(uninterrupted(write).await??)
     }
 

@@ -25,6 +25,7 @@ from support.webhook_receiver import Receiver, body_of
 
 XHTML = "<html xmlns='http://jabber.org/protocol/xhtml-im'><body xmlns='http://www.w3.org/1999/xhtml'>{}</body></html>"
 ATTACHMENT = "<x xmlns='jabber:x:oob'><url>{}</url></x>"
+PUBSUB, NICK, BOOKMARKS = "http://jabber.org/protocol/pubsub", "http://jabber.org/protocol/nick", "urn:xmpp:bookmarks:1"
 FORBIDDEN, RUDE, CLEANED = "forbidden words", "rude words", "cleaned <words> & ✓"
 REJECTION = ("modify", "policy-violation", "Not <here> ✓")
 
@@ -168,6 +169,72 @@ def test_the_texts_of_rooms_are_filtered_like_subjects(server, service, romeo, j
     assert (stored["name"], stored["subject"]) == ("v***", "very\nb***")
     juliet.sync()
     assert not [stanza for stanza in juliet.stanzas if "vile" in str(stanza) or "foul" in str(stanza)]
+
+
+def test_embedded_texts_are_filtered_like_bodies(service, romeo, juliet):
+    def field(var):
+        return f"<x xmlns='jabber:x:data' type='submit'><field var='{var}'><value>TEXT</value></field></x>"
+
+    def publish(node, item):
+        return f"<pubsub xmlns='{PUBSUB}'><publish node='{node}'><item>{item}</item></publish></pubsub>"
+
+    room, to = create_room(romeo, "romeo"), juliet.account.jid
+    nick = f"<nick xmlns='{NICK}'>TEXT</nick>"
+    for kind, attributes, children in [
+        ("message", f"to='{room}'", f"<x xmlns='{MUC}#user'><invite to='{to}'><reason>TEXT</reason></invite></x>"),
+        ("message", f"to='{room}'", f"<x xmlns='{MUC}#user'><decline to='{to}'><reason xmlns=''>TEXT</reason></decline></x>"),
+        ("message", f"to='{to}'", f"<x xmlns='jabber:x:conference' jid='{room}' reason='TEXT'/>"),
+        ("message", f"to='{to}' type='chat'", f"<body>Hi</body>{nick}"),
+        ("message", f"to='{to}' type='chat'", "<reactions xmlns='urn:xmpp:reactions:0' id='a'><reaction>TEXT</reaction></reactions>"),
+        ("message", f"to='{to}'", "<forwarded xmlns='urn:xmpp:forward:0'><message><body>TEXT</body></message></forwarded>"),
+        ("presence", f"to='{to}' type='subscribe'", "<status><b>TEXT</b></status>"),
+        ("iq", "type='set'", "<vCard xmlns='vcard-temp'><NICKNAME>TEXT</NICKNAME></vCard>"),
+        ("iq", "type='set'", publish(NICK, nick)),
+        ("iq", f"to='{room}' type='set'", f"<query xmlns='jabber:iq:register'>{field('muc#register_roomnick')}</query>"),
+    ]:
+        id = unique("text")
+        romeo.send(f"<{kind} xmlns='jabber:client' id='{id}' {attributes}>{children.replace('TEXT', FORBIDDEN)}</{kind}>")
+        refusal = romeo.sees(lambda stanza, id=id: stanza.xml.get("id") == id, f"the error for {children}")
+        assert "policy-violation" in str(refusal), children
+        assert (service.embedded[-1].json["carrier"], service.embedded[-1].check) == (kind, "message")
+    assert as_user(romeo.account).mutate("vcard.setVcard", "formattedName", vcard={"formattedName": FORBIDDEN}).code
+    juliet.sync()
+    assert not [stanza for stanza in juliet.stanzas if FORBIDDEN in str(stanza)]
+
+    invitation = received(juliet, send(romeo, to, f"<x xmlns='jabber:x:conference' jid='{room}' reason='{RUDE}'/>"))
+    assert invitation.xml.find("{jabber:x:conference}x").attrib == {"jid": room, "reason": CLEANED}
+
+    asked = len(service.embedded)
+    romeo.set(publish(BOOKMARKS, f"<conference xmlns='{BOOKMARKS}'><nick>private</nick></conference>").replace("<item>", f"<item id='{room}'>"))
+    received(juliet, send(romeo, to, "<reactions xmlns='urn:xmpp:reactions:0' id='a'><reaction>🌹</reaction></reactions>"))
+    assert len(service.embedded) == asked
+
+
+def test_presence_arrives_without_a_status_that_has_not_passed(service, romeo, juliet):
+    service.responses["undecided status"] = 422
+    for status, shown in [(FORBIDDEN, ""), ("undecided status", ""), (RUDE, CLEANED), ("in love", "in love")]:
+        id = unique("status")
+        romeo.send(f"<presence xmlns='jabber:client' id='{id}' to='{juliet.jid}'><show>dnd</show><status>{status}</status></presence>")
+        presence = juliet.sees(lambda stanza, id=id: stanza.xml.get("id") == id, "the presence")
+        assert [presence.xml.findtext(f"{{jabber:client}}{name}") for name in ("show", "status")] == ["dnd", shown]
+
+
+def test_a_nick_is_filtered_once_at_a_join_or_a_change(service, romeo, juliet):
+    def present(nick, children=""):
+        id = unique("nick")
+        juliet.send(f"<presence xmlns='jabber:client' id='{id}' to='{room}/{nick}'>{children}</presence>")
+        return str(juliet.sees(lambda stanza: stanza.xml.get("id") == id, "the room's reply"))
+
+    room, x = create_room(romeo, "romeo"), f"<x xmlns='{MUC}'/>"
+    for nick in (FORBIDDEN, RUDE):
+        assert "policy-violation" in (reply := present(nick, x)) and MUC in reply
+    join(juliet, room, "Rose")
+    assert "policy-violation" in present(FORBIDDEN)
+    juliet.send(f"<presence xmlns='jabber:client' to='{room}/Rose'><show>away</show></presence>")
+    romeo.sees(lambda stanza: "away" in str(stanza), "Juliet's presence")
+    [request] = [it.json for it in service.embedded if it.body == "Rose"]
+    assert (request["to"], request["type"]) == (room, "groupchat")
+    assert not [stanza for stanza in romeo.stanzas if FORBIDDEN in str(stanza) or RUDE in str(stanza)]
 
 
 @pytest.mark.long

@@ -44,10 +44,13 @@ class Held:
 
 
 class FilterService:
-    """`responses` maps a message body or a check to a JSON value, bytes, a status, `Held`, `HANG_UP` or a list of these."""
+    """`responses` maps a message body or a check to a JSON value, bytes, a status, `Held`, `HANG_UP` or a list of these.
+
+    The requests for embedded texts, such as nicks, are kept in `embedded`. Only an entry for their body applies to them.
+    """
 
     def __init__(self):
-        self.responses, self.default, self.requests = {}, ALLOW, []
+        self.responses, self.default, self.requests, self.embedded = {}, ALLOW, [], []
         self.secret = "whsec_" + base64.b64encode(os.urandom(32)).decode()
         self._http = ThreadingHTTPServer(("127.0.0.1", 0), _Handler)
         self._http.service = self
@@ -65,7 +68,7 @@ class FilterService:
     def reset(self):
         """Releases the held responses, allows everything from now on, and forgets the requests."""
         self._release()
-        self.responses, self.default, self.requests = {}, ALLOW, []
+        self.responses, self.default, self.requests, self.embedded = {}, ALLOW, [], []
 
     def _release(self):
         for response in [self.default, *self.responses.values()]:
@@ -86,6 +89,9 @@ class FilterService:
         return eventually(lambda: self.requests_for(body), f"a request for {body!r}")[0]
 
     def respond(self, request):
+        if "carrier" in request.json:
+            self.embedded.append(request)
+            return self.responses.get(request.body, ALLOW)
         self.requests.append(request)
         response = self.responses.get(request.body, self.responses.get(request.check, self.default))
         if isinstance(response, list):

@@ -1,5 +1,6 @@
 //! Sets the name that contacts see: the User Nickname (XEP-0172) and the vCard's nickname.
 
+use meerkat_router::boundary::Authority;
 use meerkat_services::display_name::{self, DisplayName, DisplayNameError};
 use serde::{Deserialize, Serialize};
 
@@ -28,7 +29,7 @@ pub(super) async fn set(
     }
     let name = DisplayName::new(&name).map_err(refusal)?;
     let jid = provision_account(admin, &user).await?.jid;
-    (display_name::write(router, &jid, &name).await).map_err(refusal)?;
+    (display_name::write(router, &jid, &name, Authority::Operator).await).map_err(refusal)?;
     Ok(RenamedAccount {
         jid: jid.to_string(),
         message: format!("The display name of {jid} was set"),

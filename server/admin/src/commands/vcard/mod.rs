@@ -8,11 +8,13 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
-use xmpp_core::{Element, Type, ns};
+use xmpp_core::{Element, Stanza, Type, ns};
 
 use self::single_field::VcardField;
 use super::account::User;
-use super::shared::account_data::{hosted_account, provision_account, query_as, require_feature};
+use super::shared::account_data::{
+    hosted_account, module_error, provision_account, query_as, require_feature,
+};
 use super::shared::json_arg::Json;
 use super::shared::text::one_line;
 use super::shared::{args, as_user};
@@ -155,7 +157,16 @@ async fn set(admin: &Admin, SetVcard { user, vcard }: SetVcard) -> Result<Vcard,
     let card = fields::to_xml(&vcard)
         .map_err(|error| Refusal::new(Code::BadRequest, error.to_string()))?;
     let account = provision_account(admin, &user).await?;
-    query_as(admin, &account, Type::Set, &card).await?;
+    if let Some(user) = &admin.user {
+        // The message filter checks it like a client's.
+        let iq = Stanza::iq(Type::Set, "user")
+            .with_from(user.jid())
+            .with_to(user.jid());
+        let reply = as_user::request(admin, iq.with_child(&card)).await?;
+        reply.map_err(|error| module_error(user.as_str(), error))?;
+    } else {
+        query_as(admin, &account, Type::Set, &card).await?;
+    }
     let mut stored = read(admin, &account).await?;
     // The avatar (XEP-0398) survives a vCard without a photo, so that a backend which only sets
     // names does not delete it. An empty list is an explicit request.
