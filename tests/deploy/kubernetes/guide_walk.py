@@ -86,7 +86,7 @@ def cluster(reader):
     assert reader.certificate_names() == {DOMAIN, f"conference.{DOMAIN}", f"pubsub.{DOMAIN}"}
 
     upgrade, rollback = reader.page.take("Upgrade and roll back")
-    for block, tag in ((upgrade, "0.6.0"), (rollback, "0.5.0")):
+    for block, tag in ((upgrade, "0.7.0"), (rollback, "0.6.0")):
         reader.run(block)
         assert {image.rpartition(":")[2] for image in reader.images()} == {tag}
 
