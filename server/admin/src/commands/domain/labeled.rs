@@ -62,9 +62,6 @@ pub(crate) struct LabeledDomain {
     status: DomainStatus,
     #[serde(rename = "type")]
     origin: DomainOrigin,
-    /// Always omitted; only earlier releases return it.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    warnings: Vec<String>,
 }
 
 /// The state of a domain.
@@ -113,7 +110,6 @@ impl LabeledDomain {
                 Some(DomainState::Removing) => DomainStatus::Deleting,
             },
             origin: stored.map_or(DomainOrigin::Static, |_| DomainOrigin::Dynamic),
-            warnings: Vec::new(),
         }
     }
 

@@ -166,9 +166,6 @@ pub(super) struct DomainChange {
     #[cfg_attr(feature = "schemas", schemars(with = "String"))]
     state: DomainState,
     message: String,
-    /// Always omitted; only earlier releases return it.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    warnings: Vec<String>,
 }
 
 display_fields!(DomainChange: message);
@@ -427,7 +424,6 @@ async fn store(
         domain: name.to_owned(),
         state: stored.state,
         message,
-        warnings: Vec::new(),
     };
     Ok(StoredChange { result, stored })
 }

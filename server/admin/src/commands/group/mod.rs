@@ -240,9 +240,6 @@ struct GroupChange {
     /// The reach levels that the change has ended. Omitted if there are none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     lifted_limits: Vec<LiftedReach>,
-    /// Always omitted; only earlier releases return it.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    warnings: Vec<String>,
 }
 
 impl GroupChange {
@@ -254,7 +251,6 @@ impl GroupChange {
         GroupChange {
             lifted_limits: lifted::report(limits, &mut message),
             message,
-            warnings: Vec::new(),
         }
     }
 }

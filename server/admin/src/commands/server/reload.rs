@@ -17,9 +17,6 @@ pub struct ReloadResult {
     pub need_restart: Vec<ChangedSetting>,
     /// One error message per change that could not be applied. The previous values stay in use.
     pub refused: Vec<String>,
-    /// Always omitted; only earlier releases return it.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub warnings: Vec<String>,
 }
 
 /// A setting that a reload found changed.
