@@ -69,6 +69,7 @@ fn included_files_start_in_the_global_section() {
 fn implicit_restrictions_are_kept() {
     for (more, expected) in [
         ("", "modules.register.enabled = true"),
+        ("", "modules.spam.new_account_contacts_per_day = 'none'"),
         (
             "modules_enabled = {'invites_register'}; allow_user_invites = true",
             "modules.invites.who = 'admins'",
