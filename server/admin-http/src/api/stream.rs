@@ -71,7 +71,7 @@ async fn until_revoked(site: &AdminSite, request: &Parts, caller: &Caller) -> Re
         match site.authenticate(request, caller.interface).await {
             Ok(now) if (now.role, &now.domains) == (caller.role, &caller.domains) => {}
             Err(AuthFailure::TooManyAttempts | AuthFailure::Unavailable(_)) => {}
-            Ok(_) | Err(AuthFailure::Missing | AuthFailure::Wrong | AuthFailure::Suspended) => {
+            Ok(_) | Err(_) => {
                 let why = "the credentials have expired, or were changed or revoked";
                 return Refusal::new(Code::Forbidden, why);
             }
