@@ -79,7 +79,13 @@ fn on_postgres_only_nodes_that_read_the_database_are_admitted() {
         );
     }
     first.account("juliet");
-    let second = start(&nodes, 2, &UNNUMBERED);
+    let primary = nodes.primary_by_address();
+    let joining = [
+        UNNUMBERED[0],
+        UNNUMBERED[1],
+        ("CLUSTER_WITH", primary.as_str()),
+    ];
+    let second = start(&nodes, 2, &joining);
     second.started();
     until(&first, |first| up(first).len() == 2);
 }
