@@ -21,6 +21,8 @@ use super::error::RequestError;
 const MAX_TOKENS: usize = 15_000;
 /// The maximum nesting of selections and values.
 const MAX_NESTING: usize = 40;
+/// The maximum size of all fragments, times the number of spreads.
+const MAX_SPREAD_BYTES: usize = 8 << 20;
 const MAX_CACHED_DOCUMENTS: usize = 256;
 const MAX_CACHED_BYTES: usize = 4 << 10;
 
@@ -77,6 +79,10 @@ fn parse(schema: &Valid<Schema>, text: &str) -> Result<Document, RequestError> {
             locations: Vec::from_iter(sources.filter_map(|file| file.get_line_column(offset))),
         });
     }
+    if spread_bytes(&syntax) > MAX_SPREAD_BYTES {
+        let unit = "bytes of expanded fragments";
+        return Err(RequestError::TooComplex(MAX_SPREAD_BYTES, unit));
+    }
     standardize_variable_types(&mut syntax);
     let invalid = match syntax.to_executable_validate(schema) {
         Ok(document) => return Ok(Arc::new(document)),
@@ -97,6 +103,31 @@ fn parse(schema: &Valid<Schema>, text: &str) -> Result<Document, RequestError> {
         Some(error) => Err(error),
         None => Ok(Arc::new(Valid::assume_valid(invalid.partial))),
     }
+}
+
+/// Estimates the work of validation, which hashes the content of fragments again for each spread.
+fn spread_bytes(document: &ast::Document) -> usize {
+    let (mut spreads, mut bytes) = (0, 0);
+    for definition in &document.definitions {
+        match definition {
+            Definition::OperationDefinition(own) => spreads += count_spreads(&own.selection_set),
+            Definition::FragmentDefinition(own) => {
+                spreads += count_spreads(&own.selection_set);
+                bytes += own.location().map_or(0, |span| span.node_len());
+            }
+            _ => {}
+        }
+    }
+    spreads * bytes
+}
+
+fn count_spreads(selections: &[ast::Selection]) -> usize {
+    let count = |selection: &ast::Selection| match selection {
+        ast::Selection::Field(field) => count_spreads(&field.selection_set),
+        ast::Selection::InlineFragment(inline) => count_spreads(&inline.selection_set),
+        ast::Selection::FragmentSpread(_) => 1,
+    };
+    selections.iter().map(count).sum()
 }
 
 /// Returns the offset of the first argument or object field without a value. apollo-compiler drops

@@ -47,6 +47,7 @@ def capped(tmp_path_factory, component):
     server = Server(tmp_path_factory.mktemp("capped"), prefix=CAP)
     server.s2s_port = free_port()
     server.configure(component.settings | {
+        "admin": {"site": True},
         "limits": {"connections": 500, "burst_bytes": BURST_BYTES},
         "listen": component.settings["listen"] | {
             "s2s": [{"ip": server.address, "port": server.s2s_port}],
@@ -175,8 +176,9 @@ def by_control_socket(server, jid, child):
     by_mongooseim_rest, by_ejabberd_api, by_control_socket,
 ])
 def test_commands_have_the_limits_of_a_stream(server, send):
+    jid = server.account().jid
     for child, reason in CHILDREN.values():
-        assert reason in str(send(server, server.administrator.jid, child))
+        assert reason in str(send(server, jid, child))
 
 
 def test_ad_hoc_commands(server, log_in):
@@ -234,7 +236,7 @@ def test_import(tmp_path):
     private = f"<query xmlns='jabber:iq:private'>{EXPANDING}</query>"
     host = f"<host jid='{DOMAIN}'><user name='juliet' password='a long password'>{private}</user></host>"
     (tmp_path / "export.xml").write_text(f"<server-data xmlns='urn:xmpp:pie:0'>{host}</server-data>")
-    command = Server(tmp_path).offline_command("import", "xep-0227", tmp_path / "export.xml")
+    command = Server(tmp_path).offline_command("import", "xep-0227", tmp_path / "export.xml", "--finish")
     done = subprocess.run([*CAP, *command], capture_output=True, text=True, timeout=TIMEOUT)
     assert done.returncode == 1 and "too big" in done.stdout, done
 
@@ -262,11 +264,12 @@ def test_a_client_cannot_set_a_longer_password(server, log_in):
         session.set(f"<query xmlns='jabber:iq:register'>{fields}</query>", DOMAIN)
 
 
-def test_a_fragment_cannot_multiply_a_literal(server):
-    uses = " ".join(f"a{number}:stanza{{...F}}" for number in range(1_000))
+@pytest.mark.parametrize("count, reason", [(8, b"expanded variables and fragments"), (1_000, b"expanded fragments")])
+def test_a_fragment_cannot_multiply_a_literal(server, count, reason):
+    uses = " ".join(f"a{number}:stanza{{...F}}" for number in range(count))
     fragment = f'fragment F on StanzaUserMutation {{ sendMessage(to: "{ADMIN}", body: "{"x" * 900_000}") {{ id }} }}'
     response = as_user(server.account()).post(f"mutation {{ {uses} }} {fragment}")
-    assert response.status == 400 and b"expanded variables and fragments" in response.body
+    assert response.status == 400 and reason in response.body
 
 
 def test_small_json_objects_are_counted(server):
