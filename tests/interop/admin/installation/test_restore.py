@@ -157,7 +157,7 @@ def test_tokens_are_suspended_without_the_replaced_database(store):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("case", ["another installation", "older than the backup", "damaged"])
+@pytest.mark.parametrize("case", ["another installation", "older than the backup", "not a database"])
 def test_nothing_is_carried_over_from_an_unusable_database(start_server, tmp_path, case):
     store = Sqlite(start_server, tmp_path)
     server, juliet = store.server, store.server.account()
@@ -168,7 +168,7 @@ def test_nothing_is_carried_over_from_an_unusable_database(start_server, tmp_pat
     store.back_up()
     shutil.rmtree(server.data)
     (tmp_path / "other").rename(server.data)
-    if case == "damaged":
+    if case == "not a database":
         (server.data / "meerkat.db").write_bytes(b"no database" * 1000)
     access = json.loads(store.restore("--json"))["data"]["db"]["restore"]["access"]
     assert case in access["notCarriedOver"] and list(access["changes"]) == ["suspended API tokens"]
