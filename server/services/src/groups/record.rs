@@ -161,7 +161,7 @@ impl DomainGroups {
         };
         let mut others = config.general.hosts.iter().map(|host| host.as_str());
         let is_tenant = strictest(true) >= Some(ReachLevel::Domain as u8)
-            && others.any(|it| it != domain && it != "localhost" && !config.allows_anonymous(it));
+            && others.any(|it| it != domain && !config.allows_anonymous(it));
         config.modules.register.networks.is_empty()
             && (is_tenant || strictest(false) > strictest(true))
     }
