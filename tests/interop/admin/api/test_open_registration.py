@@ -25,6 +25,10 @@ def execute(server, statement):
         database.execute(statement)
 
 
+def import_users(server, rows):
+    return server.run_ctl("account", "importUsers", input=rows)
+
+
 @pytest.mark.parametrize("store", ["sqlite", pytest.param("postgres", marks=pytest.mark.long)])
 def test_the_check_predicts_each_restriction(request, start_server, store):
     server = start_server({"storage": storage(request, store), "modules": OPEN})
@@ -69,10 +73,21 @@ def test_an_interrupted_import_leaves_no_account_without_its_limit(start_server)
     execute(server, f"""CREATE TRIGGER crash BEFORE UPDATE ON item
         WHEN new.collection = 'domain groups' AND EXISTS (SELECT 1 FROM account WHERE jid = '{users[0]}')
         BEGIN SELECT RAISE(IGNORE); END""")
-    server.call("account/importUsers", csv=rows, firstLine=1)
+    import_users(server, rows)
     for user in users:
         assert server.call("account/getUserDetails", user=user)["limits"] == [{"reach": "contacts", "group": "Children"}]
     assert server.call("roster/listContacts", user=users[0]) == []
     execute(server, "DROP TRIGGER crash")
-    server.call("account/importUsers", csv=rows, firstLine=1)
+    import_users(server, rows)
     eventually(lambda: [one["jid"] for one in server.call("roster/listContacts", user=users[0])] == users[1:], "the contacts")
+
+
+def test_an_import_creates_only_the_accounts_that_fit_into_their_limited_group(start_server):
+    server = start_server({"modules": {"groups": {"contacts": 2}}})
+    server.account("romeo", is_exact=True)
+    server.call("group/create", domain=DOMAIN, name="Children", invited=True, reach="contacts")
+    passwords = dict.fromkeys(("romeo", "anna", "bert", "carl", "dora"), "a long password") | {"bert": ""}
+    result = import_users(server, "".join(f"{name}@{DOMAIN},{password}\n" for name, password in passwords.items()))
+    assert "would lack the reach level" in result.stdout + result.stderr
+    assert server.call("group/details", domain=DOMAIN, name="Children")["members"] == [f"anna@{DOMAIN}", f"carl@{DOMAIN}"]
+    assert not server.call("account/checkUser", user=f"dora@{DOMAIN}")["exist"]

@@ -67,8 +67,9 @@ def writes_during(server, act):
                     f"CREATE TRIGGER {table}_{event} AFTER {event} ON {table} BEGIN INSERT INTO written VALUES ({name}); END"
                 )
         act()
-        # Every command has an audit record, and the clock is stored periodically.
-        return {name for (name,) in database.execute("SELECT name FROM written")} - {"audit head", "clock"}
+        # Every command has an audit record, and the clock and the store's health probe write periodically.
+        unrelated = {"audit head", "clock", "progress", "meerkat_schema"}
+        return {name for (name,) in database.execute("SELECT name FROM written")} - unrelated
 
 
 def test_contacts_and_names_follow_the_directory(slapd, start_server, settings, log_in):
