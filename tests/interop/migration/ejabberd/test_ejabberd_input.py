@@ -195,7 +195,7 @@ def test_ban_with_an_unreadable_reason_is_kept(new_target, database):
     path = database("""INSERT INTO private_storage (username, namespace, data)
         VALUES ('romeo', 'jabber:ejabberd:banned', '<banned><reason>')""")
     target = new_target()
-    target.import_from("ejabberd", path, "--finish")
+    target.import_from("ejabberd", path, "--domain", "example.com", "--finish")
     assert ROMEO in target.start().ctl("blocklist", "listBlockedUsers", "--domain", "example.com")
 
 
