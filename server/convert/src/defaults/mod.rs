@@ -128,7 +128,7 @@ pub const DEFAULTS: &[MeerkatDefault] = &[
     },
     MeerkatDefault {
         description: "Limits the first contacts of accounts from open registration",
-        keys: "modules.spam.new_account_contacts_per_day",
+        keys: "",
         decisions: [Converted; 3],
     },
     MeerkatDefault {
