@@ -138,6 +138,18 @@ async fn count(servers: &Servers, action: impl Future<Output = ()>) -> Vec<(usiz
     servers.cluster.take_peer_messages()
 }
 
+/// Like [`count`], for a stanza from node 1. That node first renews its lease, which an active node
+/// does at an interval, however many stanzas it routes.
+async fn count_stanza(servers: &Servers, action: impl Future<Output = ()>) -> Vec<(usize, usize)> {
+    let after_renewal = async {
+        servers.nodes[1].router.is_exact_since(Instant::now());
+        pause(100).await;
+        servers.cluster.take_peer_messages();
+        action.await;
+    };
+    count(servers, Box::pin(after_renewal)).await
+}
+
 /// Counts the peer messages for a PEP event, an event of the service, a MUC Light message, and a
 /// MUC Light message that loads its room. Romeo is on node 1, which owns the room, and Juliet on
 /// nodes 2 and 3.
@@ -157,11 +169,11 @@ async fn measure(servers: &Servers) -> [Vec<(usize, usize)>; 4] {
     let form = format!("<x xmlns='{}' type='submit'>{never}</x>", ns::DATA_FORMS);
     let create = format!("<create node='mood'/><configure>{form}</configure>");
     romeo.pubsub("romeo@localhost", &create).await;
-    let personal = count(servers, romeo.publish_mood("glad")).await;
-    let service = count(servers, romeo.publish("pubsub.localhost", "news", "feast")).await;
+    let personal = count_stanza(servers, romeo.publish_mood("glad")).await;
+    let service = count_stanza(servers, romeo.publish("pubsub.localhost", "news", "feast")).await;
     let room = room_on(servers, 1, "muclight");
     romeo.create_room(&room).await;
-    let message = count(servers, romeo.say_in(&room, "hush")).await;
+    let message = count_stanza(servers, romeo.say_in(&room, "hush")).await;
     assert_eq!(balcony.received().await, ["glad", "feast", "hush"]);
     assert_eq!(garden.received().await, ["glad", "hush"]);
     romeo.received().await;
@@ -172,7 +184,7 @@ async fn measure(servers: &Servers) -> [Vec<(usize, usize)>; 4] {
             assert_eq!(user.received().await, NOTHING);
         }
     }
-    let loading = count(servers, romeo.say_in(&room, "wake")).await;
+    let loading = count_stanza(servers, romeo.say_in(&room, "wake")).await;
     for user in [&mut romeo, &mut balcony, &mut garden] {
         assert_eq!(user.received().await, ["wake"]);
     }
@@ -369,11 +381,14 @@ async fn node_is_skipped_while_it_has_no_recipient_and_serves_nothing_stale_afte
     romeo.say_in(&room, "first").await;
     assert_eq!(juliet.received().await, ["glad", "first"]);
     juliet.log_out().await;
-    let detaching = count(&servers, romeo.say_in(&room, "second")).await;
+    let detaching = count_stanza(&servers, romeo.say_in(&room, "second")).await;
     assert_eq!(detaching, [(2, 1)]);
-    assert_eq!(count(&servers, romeo.say_in(&room, "third")).await, []);
+    assert_eq!(
+        count_stanza(&servers, romeo.say_in(&room, "third")).await,
+        []
+    );
     // No event is sent. The nodes with a lease get an invalidation, and confirm it.
-    let invalidating = count(&servers, romeo.publish_mood("sad")).await;
+    let invalidating = count_stanza(&servers, romeo.publish_mood("sad")).await;
     assert_eq!(invalidating, [(0, 2), (1, 2), (2, 2)]);
     let mut juliet = User::log_in(&servers, 2, "juliet").await;
     romeo.say_in(&room, "fourth").await;
