@@ -197,7 +197,9 @@ def test_embedded_texts_are_filtered_like_bodies(service, romeo, juliet):
         refusal = romeo.sees(lambda stanza, id=id: stanza.xml.get("id") == id, f"the error for {children}")
         assert "policy-violation" in str(refusal), children
         assert (service.embedded[-1].json["carrier"], service.embedded[-1].check) == (kind, "message")
-    assert as_user(romeo.account).mutate("vcard.setVcard", "formattedName", vcard={"formattedName": FORBIDDEN}).code
+    vcard = {"formattedName": FORBIDDEN, "nameComponents": {}}
+    assert as_user(romeo.account).mutate("vcard.setVcard", "formattedName", vcard=vcard).code
+    assert service.embedded[-1].body == FORBIDDEN
     juliet.sync()
     assert not [stanza for stanza in juliet.stanzas if FORBIDDEN in str(stanza)]
 
