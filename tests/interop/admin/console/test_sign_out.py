@@ -1,4 +1,5 @@
 """Every end of a login leaves nothing of the user in the site's pages, their storage or other tabs."""
+import re
 from dataclasses import replace
 from urllib.parse import urlsplit
 
@@ -82,7 +83,7 @@ def shows_login_form(browser):
 
 def assert_forgotten(browser, jid):
     left = browser.evaluate(PAGE) + browser.evaluate(STORED)
-    assert [text for text in (jid.partition("@")[0], SECRET, '"ck"') if text in left] == []
+    assert re.findall(f'.{{0,80}}(?:{jid.partition("@")[0]}|{SECRET}|"ck").{{0,80}}', left) == []
 
 
 def session_status(browser):

@@ -20,8 +20,8 @@ const DATABASE = "converse-persistent";
 const channel = new BroadcastChannel("meerkat-sign-outs");
 const SIGN_OUT_TIMEOUT_MS = 10_000;
 const RETRY_MS = 2_000;
-/** Another tab can hold up the database. */
-const FORGET_TIMEOUT_MS = 2_000;
+/** A busy device, or another tab, can hold up the database. */
+const FORGET_TIMEOUT_MS = 15_000;
 /** @type {Record<string, number>} */
 const HASH_BITS = { "SHA-1": 160, "SHA-256": 256, "SHA-512": 512 };
 
@@ -134,7 +134,7 @@ export async function forgetLogin(jid, erasesAll = false) {
     if (localStorage.getItem(ADDRESS) === jid) localStorage.removeItem(ADDRESS);
     if (isOwn) [REMEMBERED, LOGIN].forEach((key) => localStorage.removeItem(key));
   });
-  await Promise.all([deleteStored((name) => name === jid, erasesAll), isOwn && withinTimeout(endNotifications())]);
+  await Promise.all([deleteStored((name) => name === jid, erasesAll), isOwn && withinTimeout(endNotifications(), RETRY_MS)]);
 }
 
 /** @returns {string} The account of the web client in this browser, if there is one. */
@@ -155,17 +155,20 @@ const deleteStored = (isSelected, erasesAll) => withinTimeout((async () => {
   const database = await resultOf(opening);
   database.onversionchange = () => database.close();
   const names = [...database.objectStoreNames].filter((name) => name.includes("@") && isSelected(name));
+  /** @type {string[]} */
+  const emptied = [];
   for (const name of names) {
     const store = database.transaction(name, "readwrite").objectStore(name);
     if (erasesAll) store.clear();
     else await deleteRestorable(store);
+    if ((await resultOf(store.count())) === 0) emptied.push(name);
     await new Promise((resolve) => (store.transaction.oncomplete = resolve));
   }
   database.close();
-  if (!erasesAll || names.length === 0) return;
+  if (emptied.length === 0) return;
   // The store's name is the user's address. Only an upgrade can delete it, and another tab can hold that up.
   const upgrade = indexedDB.open(DATABASE, database.version + 1);
-  upgrade.onupgradeneeded = () => names.forEach((name) => upgrade.result.deleteObjectStore(name));
+  upgrade.onupgradeneeded = () => emptied.forEach((name) => upgrade.result.deleteObjectStore(name));
   (await resultOf(upgrade)).close();
 })());
 
@@ -185,9 +188,9 @@ const resultOf = (request) => new Promise((resolve, reject) => {
   request.onerror = () => reject(request.error);
 });
 
-/** @type {(work: Promise<unknown>) => Promise<unknown>} Waits for a cleanup, whose failure must not prevent a sign-out. */
-export const withinTimeout = (work) =>
-  Promise.race([work.catch(() => {}), new Promise((resolve) => setTimeout(resolve, FORGET_TIMEOUT_MS))]);
+/** @type {(work: Promise<unknown>, timeoutMs?: number) => Promise<unknown>} A failed cleanup must not prevent a sign-out. */
+export const withinTimeout = (work, timeoutMs = FORGET_TIMEOUT_MS) =>
+  Promise.race([work.catch(() => {}), new Promise((resolve) => setTimeout(resolve, timeoutMs))]);
 
 async function endNotifications() {
   const worker = await navigator.serviceWorker.getRegistration();

@@ -66,7 +66,7 @@ function followEndOfLogin(_converse) {
     // Converse.js would write its data back, even while the page unloads.
     const methods = ["getItem", "getItems", "keys", "length", "setItem", "setItems", "removeItem"];
     for (const store of Object.values(storage)) methods.forEach((name) => (store[name] = () => new Promise(() => {})));
-    const closing = withinTimeout(disconnect());
+    const closing = withinTimeout(disconnect(), RETRY_MS);
     const isDeliberate = cause === "logout" || cause === "revoked";
     if (server.guests || cause === "lost" || (!isDeliberate && isSuperseded())) sessionStorage.clear();
     else if (cause === "logout" || (cause === "revoked" && hasBrowserSession)) {
