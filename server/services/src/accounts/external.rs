@@ -21,7 +21,7 @@ use tokio::sync::Semaphore;
 use tokio::time::{Instant, timeout};
 use xmpp_core::BareJid;
 
-use super::{AccountError, AccountManager, AccountResult};
+use super::{AccountError, AccountManager, AccountResult, names};
 use crate::access::sign_in::last_recovery;
 
 /// The timeout of one request, including the time spent waiting for a permit.
@@ -135,11 +135,20 @@ impl AccountManager {
         };
         let checked = self.check_domain(domain, identified.login.has_domain).await;
         checked.inspect_err(|reason| tracing::info!(user, domain, %reason, "login rejected"))?;
-        if !self.ensure_row(&identified.account).await? {
+        let (account, issued) = (&identified.account, identified.issued);
+        if self.is_of_deleted_account(account, issued).await? {
+            tracing::info!(
+                user,
+                domain,
+                reason = "the token was issued before the account's deletion",
+                "JWT rejected"
+            );
+            return Err(AccountError::Expired);
+        }
+        if !self.ensure_row(account).await? {
             return Err(AccountError::Banned(identified.account));
         }
         // A token from before a release must not bind the account again.
-        let (account, issued) = (&identified.account, identified.issued);
         if !self.outlives_recovery(account, issued).await? {
             return Err(AccountError::Expired);
         }
@@ -147,6 +156,21 @@ impl AccountManager {
             return Err(AccountError::OtherPerson(identified.account));
         }
         Ok(Some(identified))
+    }
+
+    /// Returns whether a JWT with this `iat` is older than the deletion of the name's last account.
+    async fn is_of_deleted_account(
+        &self,
+        jid: &BareJid,
+        issued: Option<Millis>,
+    ) -> Result<bool, AccountError> {
+        let is_jwt = self.config.load().account_backend(jid) == AuthBackend::Jwt;
+        let Some(issued) = issued.filter(|_| is_jwt) else {
+            return Ok(false);
+        };
+        let deleted = names::last_deletion(&*self.router()?, jid).await?;
+        // `iat` usually has whole seconds, and the next holder may log in at once.
+        Ok(deleted.is_some_and(|deleted| issued / 1000 < deleted / 1000))
     }
 
     /// Returns false if the account logs in with JWTs, and a recovery has ended one with this `iat`.

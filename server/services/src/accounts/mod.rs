@@ -311,7 +311,7 @@ impl AccountManager {
         let kept = names::keep_deleted(&router, &self.config.load_full(), jid).await;
         kept.map_err(AccountError::Store)?;
         let outsider = Outsider::named(&router, jid).await?;
-        names::end_certificates(&router, &self.config.load_full(), jid).await?;
+        names::end_signed_credentials(&router, &self.config.load_full(), jid).await?;
         let unkept_ban = self.keep_ban(jid).await?;
         let write = Write::RemoveAccount { jid: jid.clone() };
         // The sessions must still exist here, so that contacts receive unavailable presence for

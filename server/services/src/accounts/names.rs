@@ -6,7 +6,7 @@
 //! the deletion as its value.
 
 use meerkat_base::time::{DAY, Millis};
-use meerkat_config::Config;
+use meerkat_config::{AuthBackend, Config};
 use meerkat_router::Router;
 use meerkat_router::shared::Table;
 use meerkat_storage::{Capability, StoreError};
@@ -18,8 +18,8 @@ static TOMBSTONES: Table<Millis> =
 /// The deleted names that other servers may know. These cannot tell the next holder from the former
 /// one, so the names never expire. See [`shard`].
 static FEDERATED: Table<()> = Table::new("names", "federated name");
-/// Like tombstones, for client certificates. They never expire, because a certificate need not.
-static DELETIONS: Table<Millis> = Table::new("names", "certificate cutoff");
+/// Like tombstones, for client certificates and JWTs. They never expire, because those need not.
+static DELETIONS: Table<Millis> = Table::new("names", "credential cutoff");
 /// The time in a tombstone that never expires. A provider's user keeps the name after the account
 /// is deleted, and the provider can give it to another user at any time.
 const PERMANENT: Millis = Millis::MAX;
@@ -99,15 +99,15 @@ pub(super) async fn keep_deleted(
     }
 }
 
-/// Records the deletion of an account that may have client certificates, which would otherwise log
-/// in to the name's next account.
-pub(super) async fn end_certificates(
+/// Records the deletion of an account that may have client certificates or JWTs, which would
+/// otherwise log in to the name's next account.
+pub(super) async fn end_signed_credentials(
     router: &Router,
     config: &Config,
     jid: &BareJid,
 ) -> Result<(), StoreError> {
-    let may_have_any =
-        config.auth.certificates.ca.is_some() && !config.allows_anonymous(jid.domain());
+    let may_have_any = config.account_backend(jid) == AuthBackend::Jwt
+        || (config.auth.certificates.ca.is_some() && !config.allows_anonymous(jid.domain()));
     if may_have_any && router.store().account(jid).await?.is_some() {
         let ((table, key), now) = (shard(&DELETIONS, jid), router.now());
         table.replace(router, &key, Some(&now)).await?;

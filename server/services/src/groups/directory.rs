@@ -156,6 +156,8 @@ impl Groups {
             let read_at = self.router()?.now();
             let read = async { (self.synchronizing.lock().await, listing.await) };
             let run = async {
+                // The users of a shared directory may be another tenant's.
+                accounts.check_domain(domain, false).await?;
                 match timeout(READ_TIMEOUT, read).await {
                     Ok((_turn, Ok(listing))) => {
                         self.apply(listing, read_at, accounts, domain, mode).await

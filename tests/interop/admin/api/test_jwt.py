@@ -153,6 +153,17 @@ def test_a_recovery_ends_the_earlier_jwts(start_server):
     check_recovery(server, server)
 
 
+def test_a_deletion_ends_the_earlier_jwts(start_server):
+    server = start_server({"auth": JWT})
+    former = holder(server, iat=int(time.time()) - 1)
+    assert logs_in(former)
+    server.call("account/removeUser", user=former.jid)
+    with logged(server, "issued before the account's deletion"):
+        assert condition(former) == "credentials-expired"
+    assert not server.call("account/checkUser", user=former.jid)["exist"]
+    assert logs_in(holder(server, iat=int(time.time()))) and not logs_in(former)
+
+
 @pytest.mark.long
 def test_a_recovery_ends_the_earlier_jwts_on_other_nodes(tmp_path_factory):
     with running_cluster(tmp_path_factory, settings={"auth": JWT}) as nodes:

@@ -73,6 +73,7 @@ def test_isolated_domain_shares_no_ldap_users(tmp_path, start_server, log_in):
         server.ctl("group", "create", "--name", "All", "--everyone", "--reach", "domain", "--domain", OTHER_DOMAIN)
         assert [logs_in(user) for user in users] == [True, True, False] and not token_logs_in(users[2], token)
         session.experiences("disconnected")
+        assert "domain setHome" in str(server.post("group/sync", {"domain": OTHER_DOMAIN}).body)
 
         server.stop()
         slapd.replace(dn_of("juliet"), "mail", users[2].jid)
