@@ -54,6 +54,11 @@ impl World {
             ),
             JoinGroup(name) => ("group/addMember", member(name)),
             LeaveGroup(name) => ("group/removeMember", member(name)),
+            GiveHallToGroup => (
+                "group/setRoom",
+                json!({"domain": HOME, "name": GROUP, "room": Room::Hall.jid()}),
+            ),
+            RevokeApiToken => return Ok(self.revoke_api_token(node).await),
             ListPeddler(true) => ("spam/block", json!({"jid": PEDDLER})),
             ListPeddler(false) => ("spam/unblock", json!({"jid": PEDDLER})),
             LetAdminsManage(is_on) => {
@@ -114,7 +119,9 @@ impl World {
             Invite(name) => self.invite(name, node).await,
             IssueResetLink(name) => {
                 let arguments = json!({"user": name.jid()});
-                let created = self.command(node, "invite/resetPassword", arguments).await;
+                let created = self
+                    .command_by_token(node, "invite/resetPassword", arguments)
+                    .await;
                 let token = created.and_then(|created| token_in(created["uri"].as_str()?));
                 self.reset_links.extend(token.clone().map(|it| (name, it)));
                 Ok(token.is_some())

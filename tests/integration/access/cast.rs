@@ -2,8 +2,8 @@
 
 /// The domain in the configuration.
 pub const HOME: &str = "localhost";
-/// The domain that is added and removed at run time.
-pub const VERONA: &str = "verona.localhost";
+/// The domain that is added and removed at run time. Unlike [`HOME`], it federates.
+pub const VERONA: &str = "verona.example";
 /// The group at [`HOME`].
 pub const GROUP: &str = "Montagues";
 /// A user of another server, who writes to every account.

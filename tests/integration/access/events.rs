@@ -30,7 +30,10 @@ pub enum Event {
     // The operator acts on an account or on the second domain.
     ResetPassword(Name),
     Recover(Name),
+    /// A backend issues the link with its API token.
     IssueResetLink(Name),
+    /// Replaces that token.
+    RevokeApiToken,
     Ban(Name),
     Unban(Name),
     RevokePhone(Name),
@@ -64,6 +67,8 @@ pub enum Event {
     // The operator changes the group of the first domain, whose members are contacts.
     JoinGroup(Name),
     LeaveGroup(Name),
+    /// Names the existing hall as the group's room, without taking it over.
+    GiveHallToGroup,
 
     /// Joins with the room's password. A missing room is created, and made persistent.
     Join(Device, Room),
@@ -108,6 +113,8 @@ impl Event {
                 | Kick(..)
                 | JoinGroup(_)
                 | LeaveGroup(_)
+                | GiveHallToGroup
+                | RevokeApiToken
                 | SetPassword(..)
                 | ListPeddler(_)
         )
@@ -286,6 +293,7 @@ impl Generator {
                 ResetPassword(name),
                 Recover(name),
                 IssueResetLink(name),
+                RevokeApiToken,
                 UseResetLink(name),
                 Ban(name),
                 Unban(name),
@@ -357,6 +365,7 @@ impl Generator {
                 JoinGroup(name),
                 JoinGroup(other),
                 LeaveGroup(name),
+                GiveHallToGroup,
                 KnowPeddler(name, is_on),
                 ListPeddler(is_on),
                 Affiliate(by, room, name, Member),

@@ -32,12 +32,16 @@ fn model_finds_a_user_who_registers_an_administrators_name() {
 }
 
 #[test]
-fn model_finds_rights_that_a_registration_inherits() {
-    // An account that the operator creates gets the rights of its name.
+fn model_finds_a_user_who_registers_a_name_that_other_servers_know() {
     assert_found(|event| match event {
-        Event::Register(name) if name != Name::Admin => Some(Event::Create(name)),
+        Event::Register(Name::Tybalt) => Some(Event::Create(Name::Tybalt)),
         _ => Some(event),
     });
+}
+
+#[test]
+fn model_finds_a_link_that_outlives_its_token() {
+    assert_found(|event| (event != Event::RevokeApiToken).then_some(event));
 }
 
 #[test]

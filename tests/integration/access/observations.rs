@@ -154,8 +154,8 @@ impl World {
         Box::pin(self.observe_aftermath(self.notes.len())).await
     }
 
-    /// Tries the name's invitation, TURN credentials, former password and token. If the account may
-    /// not log in, it also tries the latest password.
+    /// Tries the name's invitation, reset link, TURN credentials, former password and token. If the
+    /// account may not log in, it also tries the latest password.
     async fn observe_credentials(&self, name: Name, node: usize) -> Outcome {
         let user = name.local();
         let mut stream = self.connect(node, name, "check").await?;
@@ -169,6 +169,14 @@ impl World {
             let is_accepted = stream.set(name.domain(), &preauth(token)).await?;
             agree(verdict, is_accepted, || {
                 format!("the invitation of {name:?} works")
+            })?;
+        }
+        if let Some(verdict) = self.model.reset_link(name) {
+            let mut stream = self.connect(node, name, "forgetful").await?;
+            let presented = preauth(&self.reset_links[&name]);
+            let is_accepted = stream.set(name.domain(), &presented).await?;
+            agree(verdict, is_accepted, || {
+                format!("the reset link of {name:?} works")
             })?;
         }
         if let Some(verdict) = self.model.turn(name) {

@@ -6,8 +6,10 @@ use std::path::Path;
 use std::time::Duration;
 
 use cluster::NodeId;
+use meerkat_admin::{Caller, HttpLogin, Interface};
 use meerkat_config::Config;
 use meerkat_router::federation::RemoteInbound;
+use meerkat_services::admin_tokens;
 use meerkat_tests::client::PASSWORD;
 use meerkat_tests::in_process::server::InProcessServer;
 use serde_json::Value;
@@ -22,12 +24,14 @@ use crate::access::stream::{Outcome, Resumption, Stream};
 
 /// The session of an account to which no event happens. It is every device's push service.
 pub const STEWARD: &str = "steward@localhost/desk";
+/// The name of the API token that issues reset links.
+const BACKEND: &str = "backend";
 
-/// Only TURN opens a port, and no limit or timeout ends a right.
+/// Only TURN and federation open a port, no other server is contacted, and no limit or timeout ends a right.
 const CONFIGURATION: &str = r#"
 general.admins = ["admin@localhost"]
-listen = { c2s = [], s2s = [], component = [], http = [], admin = [], metrics = [] }
-s2s.policy = "refuse"
+listen = { c2s = [], s2s = [{ ip = "127.0.0.65", port = 0 }], component = [], http = [], admin = [], metrics = [] }
+s2s = { policy = "refuse", remote = [{ domain = "padua.example", policy = "verified" }] }
 auth.failed_logins_per_address = "none"
 auth.failed_logins_per_account = "none"
 limits.unauthenticated_seconds = 3600
@@ -57,6 +61,8 @@ pub struct World {
     fault: Fault,
     pub steps: Vec<Step>,
     pub steward: Stream,
+    /// The holder of the API token [`BACKEND`].
+    backend: Option<Caller>,
     /// The streams of sessions, until the server or the device closes them.
     pub sessions: BTreeMap<Device, Stream>,
     /// The streams that have authenticated, and have no session yet.
@@ -107,6 +113,7 @@ impl World {
             fault,
             steps: Vec::new(),
             steward,
+            backend: None,
             sessions: BTreeMap::new(),
             waiting: BTreeMap::new(),
             resumptions: BTreeMap::new(),
@@ -183,6 +190,35 @@ impl World {
             println!("operator > {name}: {reply:?}");
         }
         reply.ok()
+    }
+
+    /// Runs a command with the backend's API token, which is created if there is none.
+    pub async fn command_by_token(
+        &mut self,
+        node: usize,
+        name: &str,
+        arguments: Value,
+    ) -> Option<Value> {
+        if self.backend.is_none() {
+            let token = serde_json::json!({"name": BACKEND, "role": "admin"});
+            let created = self.command(node, "token/create", token).await?;
+            self.backend = Some(Caller {
+                login: Some(HttpLogin::Token(admin_tokens::hash(
+                    created["token"].as_str()?,
+                ))),
+                ..Caller::unrestricted(format!("token:{BACKEND}"), Interface::Http)
+            });
+        }
+        let caller = self.backend.as_ref()?;
+        Box::pin(self.server.operator(node).run_as(caller, name, arguments))
+            .await
+            .ok()
+    }
+
+    pub async fn revoke_api_token(&mut self, node: usize) -> bool {
+        self.backend = None;
+        let token = serde_json::json!({"name": BACKEND});
+        self.command(node, "token/revoke", token).await.is_some()
     }
 
     pub fn reconfigure(&self, change: impl Fn(&mut Config)) {

@@ -39,6 +39,8 @@ pub struct Model {
     /// A disabled domain keeps its accounts and rooms, but none of them can be used.
     is_second_domain_disabled: bool,
     accounts: BTreeMap<Name, Account>,
+    /// The names that have lost an account.
+    deleted: BTreeSet<Name>,
     devices: BTreeMap<Device, Holdings>,
     /// The validity of each name's latest invitation.
     invitations: BTreeMap<Name, Verdict>,
@@ -133,6 +135,11 @@ impl Model {
         Some(invitation.min(self.may_log_in(inviter).into()))
     }
 
+    pub fn reset_link(&self, name: Name) -> Option<Verdict> {
+        let link = *self.reset_links.get(&name)?;
+        Some(link.min(self.may_log_in(name).into()))
+    }
+
     pub fn turn(&self, name: Name) -> Option<Verdict> {
         let holder = *self.turn_holders.get(&name)?;
         Some((self.may_log_in(name) && Some(self.accounts[&name].person) == holder).into())
@@ -154,6 +161,9 @@ impl Model {
         let is_out = |device| matches!(session(device), Session::None | Session::Ended);
         let is_served = |name: Name| self.serves(name.domain());
         let is_free = |name| is_served(name) && !self.exists(name);
+        // Other servers cannot tell the next holder of a name from the former one.
+        let is_known_elsewhere = |name: Name| name.domain() != HOME && self.deleted.contains(&name);
+        let may_choose = |name| Verdict::from(name != Name::Admin && !is_known_elsewhere(name));
         let may_address = |from, to| from != to && self.may_log_in(from) && is_served(to);
         let (is_possible, verdict) = match event {
             LogIn(device) => (is_out(device) && self.may_log_in(device.name()), Yes),
@@ -185,25 +195,24 @@ impl Model {
             Unban(name) => (self.exists(name) && !self.may_log_in(name), Yes),
             ResetPassword(name) | Recover(name) | Delete(name) => (self.exists(name), Yes),
             IssueResetLink(name) => (self.exists(name), Yes),
-            UseResetLink(name) => (
-                is_served(name),
-                Verdict::from(self.may_log_in(name)).min(*self.reset_links.get(&name)?),
-            ),
+            RevokeApiToken => (self.reset_links.values().any(|link| *link == Yes), Yes),
+            UseResetLink(name) => (is_served(name), self.reset_link(name)?),
             RevokePhone(name) => (
                 is_served(name) && self.holdings(Device::Phone(name)).token == Some(Yes),
                 Yes,
             ),
             Create(name) | RegisterReserved(name) => (is_free(name), Yes),
-            Register(name) => (is_free(name), (name != Name::Admin).into()),
+            Register(name) => (is_free(name), may_choose(name)),
             RegisterInvited(name, inviter) => (
                 is_free(name) && name.domain() == inviter.domain(),
-                self.invitation(inviter)?.min((name != Name::Admin).into()),
+                self.invitation(inviter)?.min(may_choose(name)),
             ),
             AddDomain => (!self.has_second_domain, Yes),
             DisableDomain => (self.serves(VERONA), Yes),
             EnableDomain => (self.is_second_domain_disabled, Yes),
             RemoveDomain => (self.has_second_domain, Yes),
             JoinGroup(name) => (self.exists(name), (name.domain() == HOME).into()),
+            GiveHallToGroup => (self.has_room(Room::Hall), No),
             LeaveGroup(name) => (true, self.group.contains(&name).into()),
             Block(name, other) => (may_address(name, other) && !self.blocks(name, other), Yes),
             Unblock(name, other) => (self.may_log_in(name) && self.blocks(name, other), Yes),
@@ -280,6 +289,7 @@ impl Model {
             }
             ResetPassword(name) | Recover(name) | UseResetLink(name) => self.end_credentials(name),
             IssueResetLink(name) => drop(self.reset_links.insert(name, Yes)),
+            RevokeApiToken => self.reset_links.values_mut().for_each(|valid| *valid = No),
             Ban(name) => {
                 self.reset_links.entry(name).and_modify(|valid| *valid = No);
                 self.account(name).is_banned = true;
@@ -395,6 +405,7 @@ impl Model {
         self.end_credentials(name);
         self.end_rights_in_rooms(name, Either);
         self.accounts.remove(&name);
+        self.deleted.insert(name);
         self.group.remove(&name);
         // A pre-approval is like one for a name that never had an account.
         self.subscriptions.retain(|pair, subscription| {
