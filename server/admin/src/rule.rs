@@ -32,6 +32,8 @@ pub struct Rule {
     pub key_use: KeyUse,
     /// Whether a username can replace the JID of a [`Target::Account`].
     pub accepts_usernames: bool,
+    /// Whether the common limits on the length of texts apply to the arguments.
+    pub limits_texts: bool,
 }
 
 /// The condition under which an administrator may run a command at `/admin/`.
@@ -200,6 +202,12 @@ impl Rule {
         self
     }
 
+    /// Marks a command that stores no text of its arguments without a check of its own.
+    pub const fn with_long_texts(mut self) -> Rule {
+        self.limits_texts = false;
+        self
+    }
+
     /// Marks a change that has a second effect if it runs twice.
     pub const fn not_repeatable(mut self) -> Rule {
         self.key_use = KeyUse::AtMostOnce;
@@ -228,6 +236,7 @@ impl Rule {
             is_for_domain_admin: false,
             user_rule: None,
             accepts_usernames: true,
+            limits_texts: true,
             site_rule: None,
             key_use: match effect {
                 Effect::Read | Effect::ReadPrivate => KeyUse::Ignored,

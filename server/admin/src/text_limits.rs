@@ -22,12 +22,15 @@ enum TextLimit {
 impl Admin {
     /// Fails if a text in the arguments is too long.
     pub(super) fn check_texts(&self, call: &Invocation) -> Result<(), Refusal> {
-        match call.name.as_str() {
-            // The import checks each row of its file. A password that is only checked may be a
-            // token, and is not stored.
-            "account/importUsers" | "account/checkPassword" => Ok(()),
-            name => self.check_value(name, &call.arguments, TextLimit::Bytes(MAX_TEXT_BYTES)),
+        // Only the control socket runs a command without a rule, such as the import of a file.
+        if call.rule.is_none_or(|rule| !rule.limits_texts) {
+            return Ok(());
         }
+        self.check_value(
+            &call.name,
+            &call.arguments,
+            TextLimit::Bytes(MAX_TEXT_BYTES),
+        )
     }
 
     fn check_value(&self, name: &str, value: &Value, limit: TextLimit) -> Result<(), Refusal> {

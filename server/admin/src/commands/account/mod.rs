@@ -105,7 +105,8 @@ pub(super) const RULES: &[Rule] = &[
     Rule::manage("account/changeUserPassword", Change, &[Account("user")])
         .for_own_account()
         .on_site(),
-    Rule::manage("account/checkPassword", ReadPrivate, &[Account("user")]),
+    // The password may be a token.
+    Rule::manage("account/checkPassword", ReadPrivate, &[Account("user")]).with_long_texts(),
     Rule::manage("account/checkUser", Read, &[Account("user")]),
     Rule::manage("account/listUsers", Read, &[Scope("domain")]),
     Rule::manage("account/listUserDetails", Read, &[Scope("domain")]).on_site(),
