@@ -78,7 +78,8 @@ function revoke(name) {
     title: "Revoke token",
     description: isOwn(name)
       ? `You are signed in with ${name}. Revoking it signs you out.`
-      : `Everything that uses ${name} loses access within five seconds. The invitations, reset links and tokens that it has created end too. This cannot be undone.`,
+      : `Everything that uses ${name} loses access within five seconds. ` +
+        "The invitations, reset links and tokens that it has created end too. This cannot be undone.",
     submit: "Revoke token",
     isDestructive: true,
     run: () => call("token/revoke", { name }),

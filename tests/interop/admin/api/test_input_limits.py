@@ -213,7 +213,8 @@ def test_bosh_without_a_login(server, child):
 
 def test_server_stream_without_a_login(server):
     with socket.create_connection((server.address, server.s2s_port), TIMEOUT) as connection:
-        header = f"<stream:stream xmlns='jabber:server' xmlns:stream='http://etherx.jabber.org/streams' to='{DOMAIN}' version='1.0'>"
+        header = ("<stream:stream xmlns='jabber:server' xmlns:stream='http://etherx.jabber.org/streams' "
+                  f"to='{DOMAIN}' version='1.0'>")
         connection.sendall((header + EXPANDING).encode())
         receive(connection, b"policy-violation")
 

@@ -204,7 +204,8 @@ def test_a_rejected_member_reads_nothing_of_a_room(site, log_in, create):
     room = site.room(create, **({"set": ["membersonly=true"]} if create is muc_room else {}))
     site.server.call(f"{category}/addMembers", room=room, users=[juliet.account.jid])
     site.service.responses["room_join"] = REJECT
-    lists = f"<query xmlns='{MUC}#admin'><item affiliation='member'/></query>" if create is muc_room else f"<query xmlns='{LIGHT}#info'/>"
+    members = f"<query xmlns='{MUC}#admin'><item affiliation='member'/></query>"
+    lists = members if create is muc_room else f"<query xmlns='{LIGHT}#info'/>"
     assert site.send("iq", room, lists, "get", juliet) == FORBIDDEN
     assert site.send("iq", room, f"<query xmlns='{MAM}'/>", "set", juliet) == FORBIDDEN
 
@@ -228,7 +229,8 @@ def test_a_rejected_member_reads_nothing_of_a_room(site, log_in, create):
 
 def test_a_rejected_user_discovers_neither_the_subject_nor_the_nicks(site, log_in):
     def discover(session):
-        return "".join(ET.tostring(session.get(f"<query xmlns='{DISCO}#{kind}'/>", room), "unicode") for kind in ("info", "items"))
+        results = (session.get(f"<query xmlns='{DISCO}#{kind}'/>", room) for kind in ("info", "items"))
+        return "".join(ET.tostring(result, "unicode") for result in results)
 
     room, juliet = site.room(subject="Masks", set=["publicroom=true"]), log_in(site.server.account("juliet"))
     site.romeo.join(room, "Pilgrim")

@@ -185,7 +185,8 @@ def test_embedded_texts_are_filtered_like_bodies(service, romeo, juliet):
         ("message", f"to='{room}'", f"<x xmlns='{MUC}#user'><decline to='{to}'><reason xmlns=''>TEXT</reason></decline></x>"),
         ("message", f"to='{to}'", f"<x xmlns='jabber:x:conference' jid='{room}' reason='TEXT'/>"),
         ("message", f"to='{to}' type='chat'", f"<body>Hi</body>{nick}"),
-        ("message", f"to='{to}' type='chat'", "<reactions xmlns='urn:xmpp:reactions:0' id='a'><reaction>TEXT</reaction></reactions>"),
+        ("message", f"to='{to}' type='chat'",
+         "<reactions xmlns='urn:xmpp:reactions:0' id='a'><reaction>TEXT</reaction></reactions>"),
         ("message", f"to='{to}'", "<forwarded xmlns='urn:xmpp:forward:0'><message><body>TEXT</body></message></forwarded>"),
         ("presence", f"to='{to}' type='subscribe'", "<status><b>TEXT</b></status>"),
         ("iq", "type='set'", "<vCard xmlns='vcard-temp'><NICKNAME>TEXT</NICKNAME></vCard>"),
@@ -207,7 +208,8 @@ def test_embedded_texts_are_filtered_like_bodies(service, romeo, juliet):
     assert invitation.xml.find("{jabber:x:conference}x").attrib == {"jid": room, "reason": CLEANED}
 
     asked = len(service.embedded)
-    romeo.set(publish(BOOKMARKS, f"<conference xmlns='{BOOKMARKS}'><nick>private</nick></conference>").replace("<item>", f"<item id='{room}'>"))
+    bookmark = publish(BOOKMARKS, f"<conference xmlns='{BOOKMARKS}'><nick>private</nick></conference>")
+    romeo.set(bookmark.replace("<item>", f"<item id='{room}'>"))
     received(juliet, send(romeo, to, "<reactions xmlns='urn:xmpp:reactions:0' id='a'><reaction>🌹</reaction></reactions>"))
     assert len(service.embedded) == asked
 
@@ -216,7 +218,8 @@ def test_presence_arrives_without_a_status_that_has_not_passed(service, romeo, j
     service.responses["undecided status"] = 422
     for status, shown in [(FORBIDDEN, ""), ("undecided status", ""), (RUDE, CLEANED), ("in love", "in love")]:
         id = unique("status")
-        romeo.send(f"<presence xmlns='jabber:client' id='{id}' to='{juliet.jid}'><show>dnd</show><status>{status}</status></presence>")
+        romeo.send(f"<presence xmlns='jabber:client' id='{id}' to='{juliet.jid}'>"
+                   f"<show>dnd</show><status>{status}</status></presence>")
         presence = juliet.sees(lambda stanza, id=id: stanza.xml.get("id") == id, "the presence")
         assert [presence.xml.findtext(f"{{jabber:client}}{name}") for name in ("show", "status")] == ["dnd", shown]
 

@@ -189,7 +189,8 @@ def test_an_error_in_the_configuration_never_selects_the_default_server(tmp_path
     with Server(tmp_path / "default") as server:
         (system / "meerkat").symlink_to(server.data)
         for file in (missing, invalid):
-            for command in (["stop"], ["restart"], ["stopped"], ["doctor"], ["db", "status"], ["cluster", "bootstrap", "--force"]):
+            for command in (["stop"], ["restart"], ["stopped"], ["doctor"], ["db", "status"],
+                            ["cluster", "bootstrap", "--force"]):
                 assert file.name in shell.refusal(*command, "--config", file, MEERKAT_DATA="")
             assert file.name in shell.refusal("stop", "--config", file, MEERKAT_DATA=server.data)
             assert file.name in shell.refusal("server", "stop", MEERKAT_CONFIG=file, MEERKAT_DATA="")
