@@ -6,7 +6,7 @@ use std::path::Path;
 use meerkat_config::{Change, Config};
 use meerkat_convert::Note;
 use meerkat_installation::config_warnings;
-use meerkat_node::registration_check;
+use meerkat_node::restrictions;
 
 /// Prints the changed settings on a terminal. Otherwise prints every key as TOML, with the warnings
 /// and the verdict as comments. Warnings do not affect the exit code, because the check may run as
@@ -36,17 +36,10 @@ pub fn report(
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()?;
-    let (restrictions, unread) = runtime.block_on(registration_check::warnings(config, data_dir));
+    let predicted = runtime.block_on(restrictions::predict(config, data_dir));
     // A name lookup that has timed out must not delay the exit.
     runtime.shutdown_background();
-    warnings.extend(restrictions);
-    // This is no warning, because the database is often out of reach where the check runs.
-    let unread = unread.map(|error| {
-        format!(
-            "note: groups and added domains were not checked ({}); a group can restrict open registration",
-            error.reason()
-        )
-    });
+    warnings.extend(predicted.warnings);
     let mut out = io::stdout().lock();
     let is_terminal = out.is_terminal();
     let settings = if is_terminal {
@@ -65,7 +58,7 @@ pub fn report(
     let notes = warnings
         .iter()
         .map(|warning| format!("warning: {warning}"))
-        .chain(unread)
+        .chain(predicted.notes.iter().map(|note| format!("note: {note}")))
         .chain([verdict]);
     for note in notes {
         // A file name must not end the comment.

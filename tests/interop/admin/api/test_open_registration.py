@@ -39,9 +39,18 @@ def test_the_check_predicts_each_restriction(request, start_server, store):
     server.call("group/create", domain=OTHER_DOMAIN, name="Children", reach="contacts")
     server.call("domain/add", domain="added.example")
     server.call("group/create", domain="added.example", name="All", everyone=True, noContacts=True, reach="domain")
-    family, children, tenant = check(server)
+    family, children, tenant, note = check(server)
+    assert f"accounts of {OTHER_DOMAIN} at the level" in note
     assert f"register at {DOMAIN} without an invitation get no contacts" in family
     assert f"at {OTHER_DOMAIN} needs an invitation" in children and "at added.example needs an invitation" in tenant
+
+
+def test_the_check_notes_the_limits_of_rooms_and_of_a_failing_filter(start_server):
+    server = start_server({"modules": {"filter": {"url": f"http://127.0.0.1:{free_port()}/"}}})
+    server.call("group/create", domain=DOMAIN, name="Children", reach="contacts")
+    rooms, failures = check(server)
+    assert rooms.startswith(f"# note: accounts of {DOMAIN} at the level") and "modules.reach.except" in rooms
+    assert failures.startswith("# note: while the message filter fails")
 
 
 def test_the_check_passes_without_its_database(tmp_path):
