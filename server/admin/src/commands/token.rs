@@ -148,7 +148,7 @@ struct RevokedToken {
     links: u64,
     /// The names of the tokens that were revoked with it.
     #[serde(default)]
-    tokens: Vec<String>,
+    derived: Vec<String>,
 }
 
 display_fields!(RevokedToken: message);
@@ -330,7 +330,7 @@ async fn revoke(admin: &Admin, name: String, keep_created: bool) -> Result<Revok
         name,
         message,
         links,
-        tokens,
+        derived: tokens,
     })
 }
 

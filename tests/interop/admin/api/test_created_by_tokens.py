@@ -40,7 +40,7 @@ def test_revocation_ends_the_tokens_that_derive_from_it(server):
     links = links_of(server, grandchild)
     assert f"createdBy token:{child['name']}" in server.ctl("token", "list")
     revoked = server.call("token/revoke", name=parent["name"])
-    assert (revoked["links"], revoked["tokens"]) == (3, [child["name"], grandchild["name"]])
+    assert (revoked["links"], revoked["derived"]) == (3, [child["name"], grandchild["name"]])
     assert not works(server, child) and not works(server, grandchild) and not any(is_open(server, link) for link in links)
 
 
@@ -57,7 +57,7 @@ def test_rotation_keeps_what_a_token_has_created(server):
     server.ctl("token", "revoke", "--name", first["name"], "--keep-created")
     assert works(server, second) and all(is_open(server, link) for link in links)
     third = create(server, second)
-    assert server.post("token/revoke", {"name": second["name"]}, third["token"]).json["tokens"] == []
+    assert server.post("token/revoke", {"name": second["name"]}, third["token"]).json["derived"] == []
     assert works(server, third) and not works(server, second)
     # The name still leads to what was kept.
     assert server.call("token/revoke", name=first["name"])["links"] == 3
