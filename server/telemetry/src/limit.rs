@@ -185,7 +185,10 @@ mod tests {
             .iter()
             .filter(|limit| **limit != LimitKind::OpenFiles)
         {
-            let is_key = |line: &str| line.split(" = ").next() == Some(limit.as_str());
+            // A key without a fixed default is a comment in the file.
+            let is_key = |line: &str| {
+                line.trim_start_matches('#').split(" = ").next() == Some(limit.as_str())
+            };
             assert!(reference.lines().any(is_key), "no key is named {limit}");
         }
     }
