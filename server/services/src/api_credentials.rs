@@ -10,7 +10,7 @@ use parking_lot::Mutex;
 use xmpp_core::sasl::{MIN_ITERATIONS, ScramHash, ScramSecret};
 
 use crate::admin_tokens::{self, StoredToken, TOKENS};
-use crate::invites::Invites;
+use crate::invites::{INVITES, Invites};
 
 /// The results of [`password_digest`]. Only a reload adds passwords.
 static DIGESTS: Mutex<BTreeMap<String, String>> = Mutex::new(BTreeMap::new());
@@ -49,16 +49,25 @@ pub(crate) async fn permits(
     })
 }
 
+/// The things that have ended with a token.
+#[derive(Default)]
+pub struct Derived {
+    /// The number of invitations and reset links.
+    pub links: u64,
+    /// The names of the tokens.
+    pub names: Vec<String>,
+    /// The hashes of those tokens, and of the deleted one.
+    pub hashes: Vec<String>,
+}
+
 /// Ends what a deleted token has created, and what those tokens have created in turn. Without a
 /// `hash`, that is any earlier token with the name. The token with the hash `spared` stays.
-///
-/// Returns the number of links, and the names of the tokens.
 pub async fn end_created_by(
     (name, hash): (&str, Option<String>),
     spared: Option<&str>,
     invites: &Invites,
     router: &Router,
-) -> Result<(u64, Vec<String>), StoreError> {
+) -> Result<Derived, StoreError> {
     let any_named = hash.is_none().then_some(name);
     let (mut hashes, mut links, mut names) = (Vec::from_iter(hash), 0, Vec::new());
     loop {
@@ -71,7 +80,11 @@ pub async fn end_created_by(
         let mut tokens = TOKENS.read_all(router.store()).await?;
         tokens.retain(|_, it| is_derived(&it.credential) && spared != Some(it.hash.as_str()));
         if tokens.is_empty() {
-            return Ok((links, names));
+            return Ok(Derived {
+                links,
+                names,
+                hashes,
+            });
         }
         for (name, token) in tokens {
             let delete = |stored: &mut Option<StoredToken>| {
@@ -82,4 +95,35 @@ pub async fn end_created_by(
             names.push(name);
         }
     }
+}
+
+/// Makes `heir` the creator of what is left of the tokens with these hashes. Otherwise a leaked token
+/// could hide its descendants by revoking the tokens between them.
+pub async fn hand_over(
+    hashes: &[String],
+    heir: &ApiCredential,
+    invites: &Invites,
+    router: &Router,
+) -> Result<(), StoreError> {
+    let is_orphan = |credential: &Option<ApiCredential>| matches!(credential, Some(ApiCredential::Token { hash, .. }) if hashes.contains(hash));
+    let adopt = |credential: &mut Option<ApiCredential>| {
+        if is_orphan(credential) {
+            *credential = Some(heir.clone());
+        }
+    };
+    for (name, token) in TOKENS.read_all(router.store()).await? {
+        if is_orphan(&token.credential) {
+            let change = |stored: &mut Option<StoredToken>| {
+                stored.iter_mut().for_each(|it| adopt(&mut it.credential));
+            };
+            TOKENS.update(router, &name, change).await?;
+        }
+    }
+    for (id, _) in invites.list(|it| is_orphan(&it.credential)).await? {
+        let change = |stored: &mut Option<Invite>| {
+            stored.iter_mut().for_each(|it| adopt(&mut it.credential));
+        };
+        INVITES.update(router, &id, change).await?;
+    }
+    Ok(())
 }

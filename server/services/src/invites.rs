@@ -22,7 +22,7 @@ use crate::groups::GROUPS;
 use crate::uploads::Uploads;
 
 /// The invitations, by a hash of their token.
-static INVITES: Table<Invite> = Table::new("invites", "invite");
+pub(crate) static INVITES: Table<Invite> = Table::new("invites", "invite");
 const ANNOUNCE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The service that creates, checks and redeems invitations.

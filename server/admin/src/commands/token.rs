@@ -5,7 +5,7 @@ use meerkat_base::time::Millis;
 use meerkat_config::AdminRole;
 use meerkat_config::words::Word;
 use meerkat_services::admin_tokens::{self, StoredToken, TOKENS};
-use meerkat_services::api_credentials::end_created_by;
+use meerkat_services::api_credentials::{Derived, end_created_by, hand_over};
 use meerkat_storage::invites::ApiCredential;
 use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
@@ -305,14 +305,29 @@ async fn revoke(admin: &Admin, name: String, keep_created: bool) -> Result<Revok
     let revoked = TOKENS.replace(&node.router, &name, None).await?;
     let is_sign_out = (revoked.as_ref())
         .is_some_and(|token| own == Some(token.hash.as_str()) && is_console_link(&name, token));
-    let ended = if keep_created || is_sign_out {
-        Ok((0, Vec::new()))
-    } else {
-        let hash = revoked.as_ref().map(|token| token.hash.clone());
-        end_created_by((name.as_str(), hash), own, &node.invites, &node.router).await
+    let hash = revoked.as_ref().map(|token| token.hash.clone());
+    let ended = async {
+        let ended = if keep_created || is_sign_out {
+            Derived {
+                hashes: Vec::from_iter(hash),
+                ..Derived::default()
+            }
+        } else {
+            end_created_by((name.as_str(), hash), own, &node.invites, &node.router).await?
+        };
+        let creator = revoked.as_ref().and_then(|token| token.credential.as_ref());
+        if let Some(heir @ ApiCredential::Token { .. }) = creator {
+            hand_over(&ended.hashes, heir, &node.invites, &node.router).await?;
+        }
+        Ok::<_, Refusal>(ended)
     };
+    let ended = ended.await;
     node.tokens.announce().await;
-    let (links, tokens) = ended?;
+    let Derived {
+        links,
+        names: tokens,
+        ..
+    } = ended?;
     let mut message = format!("The token {name} was revoked");
     if links > 0 || !tokens.is_empty() {
         let count = counted(links, "link");

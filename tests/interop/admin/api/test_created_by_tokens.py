@@ -44,6 +44,18 @@ def test_revocation_ends_the_tokens_that_derive_from_it(server):
     assert not works(server, child) and not works(server, grandchild) and not any(is_open(server, link) for link in links)
 
 
+@pytest.mark.parametrize("by_its_child", [True, False])
+def test_a_revoked_token_in_between_hides_nothing(server, by_its_child):
+    leaked = create(server)
+    between = create(server, leaked)
+    hidden, links = create(server, between), links_of(server, between)
+    arguments = {"name": between["name"], "keepCreated": not by_its_child}
+    assert server.post("token/revoke", arguments, (hidden if by_its_child else leaked)["token"]).status == 200
+    assert works(server, hidden)
+    assert server.call("token/revoke", name=leaked["name"])["derived"] == [hidden["name"]]
+    assert not works(server, hidden) and not any(is_open(server, link) for link in links)
+
+
 def test_nothing_outlasts_the_expiry_of_its_token(server):
     token = create(server, hours=1)
     [expires] = [entry["expires"] for entry in server.call("token/list") if entry["name"] == token["name"]]
@@ -60,7 +72,8 @@ def test_rotation_keeps_what_a_token_has_created(server):
     assert server.post("token/revoke", {"name": second["name"]}, third["token"]).json["derived"] == []
     assert works(server, third) and not works(server, second)
     # The name still leads to what was kept.
-    assert server.call("token/revoke", name=first["name"])["links"] == 3
+    kept = server.call("token/revoke", name=first["name"])
+    assert (kept["links"], kept["derived"]) == (3, [third["name"]])
     assert server.post("token/revoke", {"name": first["name"]}).status == 404
 
 
