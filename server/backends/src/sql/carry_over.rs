@@ -35,7 +35,7 @@ const TOKENS: SharedTable = ("admin-tokens", "admin tokens", "API tokens");
 const LINKS: SharedTable = ("invites", "invite", "invitations and reset links");
 const DOMAINS: SharedTable = ("domains", "domain", "domains");
 const TIMED_BANS: SharedTable = ("bans", "timed ban", "ends of bans");
-const TABLES: [SharedTable; 7] = [
+const TABLES: [SharedTable; 8] = [
     TOKENS,
     LINKS,
     DOMAINS,
@@ -43,6 +43,7 @@ const TABLES: [SharedTable; 7] = [
     ("bans", "kept ban", "bans of deleted accounts"),
     ("domains", "domain admin", "passwords of domain admins"),
     ("names", "", "records of names"),
+    ("registrations", "", "records of open registration"),
 ];
 /// The shared item with the time up to which a restored database has the changes of access.
 const CARRIED_UNTIL: (&str, &str) = ("restore", "carried until");
@@ -96,16 +97,21 @@ impl RestoredDatabase<'_> {
         if time < last_activity(self.reads).await? {
             return Err(unusable("it is older than the backup"));
         }
-        let mut after = AccountNumber(0);
+        let (mut after, mut newer) = (AccountNumber(0), BTreeSet::new());
         while let Some(page) = next_page(replaced, IS_RESTRICTED, &mut after).await? {
             for account in page {
-                self.find_or_create(&account.jid, account.created).await?;
+                if self.reads.account(&account.jid).await?.is_none() {
+                    newer.insert(self.find_or_create(&account.jid, account.created).await?);
+                }
             }
         }
         after = AccountNumber(0);
         while let Some(page) = next_page(self.reads, "", &mut after).await? {
             // Concurrent writes share a commit.
-            let copies = Vec::from_iter(page.into_iter().map(|it| self.copy_account(replaced, it)));
+            let copies = Vec::from_iter(
+                page.into_iter()
+                    .map(|it| self.copy_account(replaced, it, &newer)),
+            );
             try_join_all(copies).await?;
         }
         for table in TABLES {
@@ -120,7 +126,13 @@ impl RestoredDatabase<'_> {
         self.store.write(mark).await.map(drop)
     }
 
-    async fn copy_account(&self, replaced: &SqlReads, own: Account) -> Result<(), StoreError> {
+    /// The accounts that are `newer` than the backup get no password, because they lack their limits.
+    async fn copy_account(
+        &self,
+        replaced: &SqlReads,
+        own: Account,
+        newer: &BTreeSet<AccountNumber>,
+    ) -> Result<(), StoreError> {
         let jid = &own.jid;
         // A later holder of the name must not get this account's data.
         let later = replaced.account(jid).await?;
@@ -138,7 +150,8 @@ impl RestoredDatabase<'_> {
         let Some(current) = replaced.secrets(jid).await?.filter(|_| later.is_some()) else {
             return Ok(());
         };
-        if self.reads.secrets(jid).await?.as_ref() != Some(&current) {
+        if !newer.contains(&own.number) && self.reads.secrets(jid).await?.as_ref() != Some(&current)
+        {
             let (jid, secrets) = (jid.clone(), current.by_hash);
             self.store.write(Write::SetSecrets { jid, secrets }).await?;
             self.note("passwords".to_owned(), own.jid.as_str());

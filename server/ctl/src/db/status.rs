@@ -100,6 +100,9 @@ pub async fn accept(
         Some(backend.carry_over(replaced).await?)
     };
     let mut outcome = Outcome::new(&database, lines);
+    // A script would go on to drop the only record of the revocations.
+    outcome.is_failure =
+        replaced.is_some() && access.iter().any(|it| it.not_carried_over.is_some());
     outcome.lines.extend(super::backup::access_lines(&access));
     outcome.result["access"] = serde_json::json!(access);
     Ok(outcome)

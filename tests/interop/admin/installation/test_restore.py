@@ -107,7 +107,8 @@ def test_ended_access_stays_ended(store):
     server.call("account/changeUserPassword", user=changed.jid, newPassword="a new password")
     server.call("account/recover", user=recovered, external=True)
     server.call("account/provisionUser", user=newcomer)
-    for jid in banned.jid, newcomer:
+    latecomer = server.account()
+    for jid in banned.jid, newcomer, latecomer.jid:
         server.call("account/banUser", user=jid, reason="duelling")
     server.call("account/unbanUser", user=pardoned.jid)
     for account in deleted, reused:
@@ -125,11 +126,24 @@ def test_ended_access_stays_ended(store):
     assert token_logs_in(same, kept_device) and not token_logs_in(robbed, device)
     assert logs_in(same) and logs_in(replace(changed, password="a new password")) and not logs_in(changed)
     assert not logs_in(jwt)
-    assert bans(server) == {banned.jid, deleted.jid, reused.jid} and bans(server, OTHER_DOMAIN) == {newcomer}
+    assert bans(server) == {banned.jid, deleted.jid, reused.jid, latecomer.jid}
+    assert bans(server, OTHER_DOMAIN) == {newcomer}
+    server.call("account/unbanUser", user=latecomer.jid)
+    assert not logs_in(latecomer)
     assert server.call("account/getBan", user=deleted.jid)["until"] is None
     assert has_password(reused)
     assert server.call("domain/details", domain="tenant.example")["state"] == "disabled"
     assert server.post("domain/deleteDomainPassword", {"domain": DOMAIN}).status == 404
+
+
+@pytest.mark.long
+def test_accept_fails_if_it_cannot_read_the_named_database(start_server):
+    with PostgresServer() as postgres:
+        server = Postgres(start_server, postgres).server
+        server.stop()
+        command = server.offline_command("db", "accept", "--replaced", "misspelled")
+        done = subprocess.run(command, capture_output=True, text=True, timeout=TIMEOUT)
+        assert done.returncode == 1 and "misspelled" in done.stdout + done.stderr
 
 
 @pytest.mark.long
