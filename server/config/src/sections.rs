@@ -62,7 +62,7 @@ settings! {
 }
 
 impl Config {
-    /// Returns the keys that were ignored, because the server always behaves as they ask.
+    /// Returns the keys that were ignored, because they no longer exist.
     pub fn removed_keys(&self) -> &[&'static str] {
         &self.removed_keys.0
     }

@@ -105,13 +105,10 @@ fn login_gap(config: &Config) -> Option<Gap> {
 /// A group can also isolate a domain, which only the database shows.
 fn shared_name_gaps(config: &Config) -> impl Iterator<Item = Gap> {
     let is_isolated = |host: &&str| {
-        let levels = [
-            config.domain(host).modules.reach.level,
-            Some(config.modules.reach.level),
-        ];
-        levels
-            .iter()
-            .any(|it| matches!(it, Some(ReachLevel::Domain | ReachLevel::Contacts)))
+        matches!(
+            config.reach_level(host),
+            ReachLevel::Domain | ReachLevel::Contacts
+        )
     };
     config
         .shared_names()
