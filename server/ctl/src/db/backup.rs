@@ -107,11 +107,13 @@ pub async fn restore(
 pub(super) fn access_lines(access: &Option<AccessChanges>) -> Vec<String> {
     let Some(access) = access else {
         return vec![
-            "The tokens, passwords and bans are exactly those of the new database.".into(),
+            "The tokens, passwords and bans are exactly those of the restored database.".into(),
         ];
     };
     let mut lines = vec![match &access.not_carried_over {
-        None if access.changes.is_empty() => "No access has changed since the backup.".to_owned(),
+        None if access.changes.is_empty() => {
+            "There were no later passwords, bans or revocations to carry over.".to_owned()
+        }
         None => "Carried over from the replaced database:".to_owned(),
         Some(why) => format!(
             "The replaced database cannot be used ({why}), so passwords and bans may be outdated, \

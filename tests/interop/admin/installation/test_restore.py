@@ -136,6 +136,34 @@ def test_ended_access_stays_ended(store):
     assert server.post("domain/deleteDomainPassword", {"domain": DOMAIN}).status == 404
 
 
+def test_later_room_bans_and_reach_levels_stay(store):
+    def levels(account):
+        return [limit["reach"] for limit in server.call("account/getUserDetails", user=account.jid)["limits"]]
+
+    server = store.server
+    owner, troll, child, pupil = (server.account() for _ in range(4))
+    hall = f"hall@conference.{DOMAIN}"
+    server.call("muc/createInstantRoom", room=hall, owner=owner.jid, members=[troll.jid])
+    coven = server.call("muc_light/createRoom", mucDomain=f"muclight.{DOMAIN}", owner=owner.jid, members=[troll.jid])["jid"]
+    server.call("group/create", domain=DOMAIN, name="Pupils")
+    store.back_up()
+
+    server.call("muc/banMember", room=hall, user=troll.jid)
+    server.call("muc_light/banMember", room=coven, user=troll.jid)
+    server.call("group/create", domain=DOMAIN, name="Children", reach="contacts")
+    server.call("group/setReach", domain=DOMAIN, name="Pupils", reach="domain")
+    for name, member in ("Children", child), ("Pupils", pupil):
+        server.call("group/addMember", domain=DOMAIN, name=name, user=[member.jid])
+    output = store.restore()
+
+    assert "bans in rooms (2): " in output and f"reach levels of groups (1): {DOMAIN}" in output
+    affiliations = {one["jid"]: one["affiliation"].lower() for one in server.call("muc/listRoomAffiliations", room=hall)}
+    assert affiliations == {owner.jid: "owner", troll.jid: "outcast"}
+    assert [one["jid"] for one in server.call("muc_light/listRoomUsers", room=coven)] == [owner.jid]
+    assert troll.jid in str(server.call("muc_light/getRoomModeration", room=coven))
+    assert [levels(account) for account in (owner, child, pupil)] == [[], ["contacts"], ["domain"]]
+
+
 @pytest.mark.long
 def test_accept_fails_if_it_cannot_read_the_named_database(start_server):
     with PostgresServer() as postgres:

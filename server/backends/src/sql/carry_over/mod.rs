@@ -3,6 +3,8 @@
 //! The records that decide about access are copied whole from the replaced database, so only their
 //! stored names are needed here, which no release may change.
 
+mod restrictions;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
@@ -29,7 +31,8 @@ const OF_ACCOUNTS: [(&str, &str); 6] = [
     ("push", "push registrations"),
     ("push-extensions", "push registrations"),
 ];
-/// A shared table: its owner, its collection or `""` for all, and its name in the report.
+/// A shared table: its owner, its collection or `""` for all, and its name in the report, which
+/// omits the tables whose keys are hashes.
 type SharedTable = (&'static str, &'static str, &'static str);
 const TOKENS: SharedTable = ("admin-tokens", "admin tokens", "API tokens");
 const LINKS: SharedTable = ("invites", "invite", "invitations and reset links");
@@ -42,12 +45,13 @@ const TABLES: [SharedTable; 8] = [
     TIMED_BANS,
     ("bans", "kept ban", "bans of deleted accounts"),
     ("domains", "domain admin", "passwords of domain admins"),
-    ("names", "", "records of names"),
-    ("registrations", "", "records of open registration"),
+    ("names", "", ""),
+    ("registrations", "", ""),
 ];
 /// The shared item with the time up to which a restored database has the changes of access.
 const CARRIED_UNTIL: (&str, &str) = ("restore", "carried until");
 const LOCKED: &str = "deleted accounts, now banned";
+const IS_ROOM: &str = "EXISTS (SELECT 1 FROM item WHERE owner = number AND collection = 'room')";
 /// An account that is newer than the backup needs a row if an external backend could revive it.
 const IS_RESTRICTED: &str = "AND (banned IS NOT NULL
     OR NOT EXISTS (SELECT 1 FROM secret WHERE owner = number)
@@ -98,7 +102,13 @@ impl RestoredDatabase<'_> {
             return Err(unusable("it is older than the backup"));
         }
         let (mut after, mut newer) = (AccountNumber(0), BTreeSet::new());
-        while let Some(page) = next_page(replaced, IS_RESTRICTED, &mut after).await? {
+        while let Some(page) = next_page(
+            replaced,
+            &format!("AND NOT {IS_ROOM} {IS_RESTRICTED}"),
+            &mut after,
+        )
+        .await?
+        {
             for account in page {
                 if self.reads.account(&account.jid).await?.is_none() {
                     newer.insert(self.find_or_create(&account.jid, account.created).await?);
@@ -106,7 +116,9 @@ impl RestoredDatabase<'_> {
             }
         }
         after = AccountNumber(0);
-        while let Some(page) = next_page(self.reads, "", &mut after).await? {
+        while let Some(page) =
+            next_page(self.reads, &format!("AND NOT {IS_ROOM}"), &mut after).await?
+        {
             // Concurrent writes share a commit.
             let copies = Vec::from_iter(
                 page.into_iter()
@@ -114,6 +126,13 @@ impl RestoredDatabase<'_> {
             );
             try_join_all(copies).await?;
         }
+        after = AccountNumber(0);
+        while let Some(page) = next_page(self.reads, &format!("AND {IS_ROOM}"), &mut after).await? {
+            let copies =
+                Vec::from_iter(page.into_iter().map(|it| self.copy_room_bans(replaced, it)));
+            try_join_all(copies).await?;
+        }
+        self.copy_reach_levels(replaced).await?;
         for table in TABLES {
             self.copy_table(replaced, table).await?;
         }
@@ -192,7 +211,8 @@ impl RestoredDatabase<'_> {
             }
             _ => {}
         }
-        for (verb, (_, key)) in self.replace_items(&owner, &old, &new).await? {
+        let changed = self.replace_items(&owner, &old, &new).await?;
+        for (verb, (_, key)) in changed.into_iter().filter(|_| !table.2.is_empty()) {
             let verb = if table == DOMAINS { "disabled" } else { verb };
             self.note(format!("{verb} {}", table.2), &key);
         }
@@ -282,7 +302,7 @@ impl RestoredDatabase<'_> {
     }
 }
 
-/// Returns the next accounts of users, without rooms and services.
+/// Returns the next accounts of users and rooms that meet a condition.
 async fn next_page(
     reads: &SqlReads,
     condition: &str,
@@ -290,7 +310,6 @@ async fn next_page(
 ) -> Result<Option<Vec<Account>>, StoreError> {
     let condition = format!(
         "number > $1 AND domain <> 'meerkat.invalid' AND jid <> domain {condition}
-        AND NOT EXISTS (SELECT 1 FROM item WHERE owner = number AND collection = 'room')
         ORDER BY number LIMIT 64"
     );
     let sql = select_accounts(reads.dialect(), &condition);
