@@ -12,7 +12,7 @@ use crate::values::Tables;
 
 pub(crate) struct ConfigReader {
     pub problems: Vec<ConfigError>,
-    pub removed_keys: Vec<&'static str>,
+    pub removed_keys: Vec<(&'static str, bool)>,
     /// The full paths of all known keys.
     known: Vec<String>,
 }
@@ -104,9 +104,11 @@ impl ConfigReader {
 
     fn unknown(&mut self, node: &Node, path: &str) {
         if let Some(key) = RemovedKey::find(path) {
-            self.removed_keys.push(key.path);
-            if let Some(Err(error)) = self.boolean(node, path).map(|value| key.check(value)) {
-                self.report(node, path, error);
+            if let Some(value) = self.boolean(node, path) {
+                self.removed_keys.push((key.path, value));
+                if let Err(error) = key.check(value) {
+                    self.report(node, path, error);
+                }
             }
             return;
         }

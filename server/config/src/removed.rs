@@ -10,6 +10,8 @@ pub(crate) struct RemovedKey {
     unsafe_value: Option<(bool, &'static str)>,
 }
 
+pub(crate) const REQUIRE_DOMAIN: &str = "auth.jwt.require_domain";
+
 static REMOVED_KEYS: &[RemovedKey] = &[
     RemovedKey::refusing(
         "auth.password_change_ends_access",
@@ -47,7 +49,7 @@ static REMOVED_KEYS: &[RemovedKey] = &[
         "members need a room's password to read it",
     ),
     RemovedKey {
-        path: "auth.jwt.require_domain",
+        path: REQUIRE_DOMAIN,
         unsafe_value: None,
     },
 ];

@@ -3,6 +3,7 @@
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
+use crate::removed::REQUIRE_DOMAIN;
 use crate::{
     Acme, AdminSettings, AnonymousSettings, Archiving, AuthBackend, ClientCertificateSettings,
     Cluster, Component, Domain, DomainJwt, DomainModules, Fast, HttpAuthSettings, JwtSettings,
@@ -56,15 +57,20 @@ settings! {
         restart webhook: Tables<Webhook> = Tables::default();
     }
     as_written {
-        /// The keys that are set, but no longer exist.
-        removed_keys: Vec<&'static str>;
+        /// The keys that are set, but no longer exist, with their values.
+        removed_keys: Vec<(&'static str, bool)>;
     }
 }
 
 impl Config {
     /// Returns the keys that were ignored, because they no longer exist.
-    pub fn removed_keys(&self) -> &[&'static str] {
-        &self.removed_keys.0
+    pub fn removed_keys(&self) -> Vec<&'static str> {
+        self.removed_keys.0.iter().map(|(key, _)| *key).collect()
+    }
+
+    /// Returns whether the removed key `auth.jwt.require_domain` is true.
+    pub fn required_domain_in_jwts(&self) -> bool {
+        self.removed_keys.0.contains(&(REQUIRE_DOMAIN, true))
     }
 
     /// Sets the data directory and the paths that default to it, and chooses the main store.

@@ -50,7 +50,8 @@ pub fn load_with_notes(
 
 /// Logs the notes of [`load_with_notes`], and the keys that it ignored.
 pub fn log_notes(config: &Config, notes: &[Note]) {
-    if let keys @ [_, ..] = config.removed_keys() {
+    let keys = config.removed_keys();
+    if !keys.is_empty() {
         tracing::info!(keys = keys.join(", "), "ignored keys that no longer exist");
     }
     for note in notes {

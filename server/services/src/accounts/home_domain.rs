@@ -9,13 +9,30 @@ use meerkat_base::time::Millis;
 use meerkat_config::NameSource;
 use meerkat_router::shared::Table;
 use meerkat_storage::StoreError;
+use serde::{Deserialize, Serialize};
 
 use super::{AccountError, AccountManager, AccountResult};
 
 /// The home domains of each source. JWTs have one for each key, and the first that fits applies.
-static HOMES: Table<Vec<String>> = Table::new("names", "home domain");
+static HOMES: Table<Vec<Home>> = Table::new("names", "home domain");
 /// The number of a domain's accounts among which the oldest is sought.
 const SAMPLE: usize = 1_000;
+
+#[derive(Clone, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+enum Home {
+    Domain(String),
+    /// No domain that shares the names with this one accepts them. An upgrade must not admit the
+    /// tokens that `auth.jwt.require_domain` has refused.
+    NoneBeside(String),
+}
+
+impl Home {
+    fn domain(&self) -> &str {
+        let (Home::Domain(domain) | Home::NoneBeside(domain)) = self;
+        domain
+    }
+}
 
 impl AccountManager {
     /// Stores the missing home domains, before a new tenant can create the first account.
@@ -32,10 +49,10 @@ impl AccountManager {
         let (router, config) = (self.router()?, self.config.load_full());
         for &source in NameSource::ALL {
             if config.domains_with(source).any(|it| it == domain) {
-                let promote = |stored: &mut Option<Vec<String>>| {
+                let promote = |stored: &mut Option<Vec<Home>>| {
                     let homes = stored.get_or_insert_default();
-                    homes.retain(|it| !config.share_names(source, it, domain));
-                    homes.push(domain.to_owned());
+                    homes.retain(|it| !config.share_names(source, it.domain(), domain));
+                    homes.push(Home::Domain(domain.to_owned()));
                 };
                 HOMES.update(&router, source.as_str(), promote).await?;
             }
@@ -84,7 +101,7 @@ impl AccountManager {
                 return Ok(None);
             }
             let is_shared = |other: &str| config.share_names(source, other, domain);
-            let find = |homes: &[String]| homes.iter().find(|it| is_shared(it)).cloned();
+            let find = |homes: &[Home]| homes.iter().find(|it| is_shared(it.domain())).cloned();
             let stored = HOMES.read(router.store(), source.as_str()).await?;
             let mut home = find(&stored.unwrap_or_default());
             if home.is_none() {
@@ -101,16 +118,25 @@ impl AccountManager {
                         oldest = (time, other);
                     }
                 }
-                let choose = |stored: &mut Option<Vec<String>>| {
+                let chosen = if source == NameSource::Jwt && config.required_domain_in_jwts() {
+                    Home::NoneBeside(oldest.1.to_owned())
+                } else {
+                    Home::Domain(oldest.1.to_owned())
+                };
+                let choose = |stored: &mut Option<Vec<Home>>| {
                     let homes = stored.get_or_insert_default();
                     if find(homes).is_none() {
-                        homes.push(oldest.1.to_owned());
+                        homes.push(chosen.clone());
                     }
                     find(homes)
                 };
                 home = HOMES.update(&router, source.as_str(), choose).await?;
             }
-            Ok(home.filter(|home| home != domain && !(is_open(home) && is_open(domain))))
+            Ok(home.and_then(|home| match home {
+                Home::Domain(home) if home == domain || (is_open(&home) && is_open(domain)) => None,
+                Home::Domain(home) => Some(home),
+                Home::NoneBeside(_) => Some("the domain that the operator selects".to_owned()),
+            }))
         })
     }
 }

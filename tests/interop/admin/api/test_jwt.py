@@ -53,8 +53,17 @@ def restart(server, settings):
     server.start()
 
 
-def test_a_bare_name_logs_in_to_the_home_domain_only(start_server):
+def test_domains_that_required_full_jids_get_no_home_by_themselves(start_server):
     server = start_server({"auth": {**JWT, "jwt": {"secret": GENERAL, "require_domain": True}}})
+    assert not accepts(server, DOMAIN, GENERAL) and accepts(server, DOMAIN, GENERAL, sub=f"ann@{DOMAIN}")
+    restart(server, {"auth": JWT})
+    assert not any(accepts(server, domain, GENERAL) for domain in (DOMAIN, OTHER_DOMAIN))
+    server.ctl("domain", "setHome", OTHER_DOMAIN)
+    assert [accepts(server, domain, GENERAL) for domain in (DOMAIN, OTHER_DOMAIN)] == [False, True]
+
+
+def test_a_bare_name_logs_in_to_the_home_domain_only(start_server):
+    server = start_server({"auth": {**JWT, "jwt": {"secret": GENERAL, "require_domain": False}}})
     server.call("domain/add", domain="added.example")
     [warning] = predictions(server)
     assert warning.startswith("# warning: auth.jwt: ") and OTHER_DOMAIN in warning
