@@ -138,7 +138,7 @@ def test_ended_access_stays_ended(store):
 
 def test_later_room_bans_and_reach_levels_stay(store):
     def levels(account):
-        return [limit["reach"] for limit in server.call("account/getUserDetails", user=account.jid)["limits"]]
+        return [limit["reach"] for limit in server.call("account/getUserDetails", user=account.jid).get("limits", [])]
 
     server = store.server
     owner, troll, child, pupil = (server.account() for _ in range(4))
