@@ -274,7 +274,7 @@ def test_a_fragment_cannot_multiply_a_literal(server, count, reason):
 
 
 def test_small_json_objects_are_counted(server):
-    objects = b"[" + b'{"":0},' * 140_000 + b"0]"
+    objects = b"[" + b'{"":0},' * 60_000 + b"0]"
     assert server.post("account/checkUser", objects).status == 413
     anonymous = GraphQL(server, {}, "graphql-user")
     assert anonymous.post("{ __typename }", objects.decode()).status == 413
