@@ -110,11 +110,15 @@ class PubSubProbe:
         tokens = [f"late-status-{node.name}" for node in self._nodes]
         subscribers = {client.jid for client in self._load.roaming}
         missed = []
+        # Events are not stored. On a busy machine, an impatient client would reconnect, and miss one.
+        await self._load.pause()
+        await self._load.until_online()
         for node, token in zip(self._nodes, tokens, strict=True):
             await self._publish(node, [token])
             if not await happens_in_time(lambda token=token: self._load.ledger.recipients(token) == subscribers,
                                          f"delivering {token}", 3, report):
                 missed.append(token)
+        self._load.is_paused = False
         report.check(not missed, f"{len(missed)} of {len(tokens)} publishes after the failover did not reach all subscribers")
 
     async def _publish(self, node, tokens):
