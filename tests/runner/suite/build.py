@@ -9,11 +9,11 @@ from pathlib import Path
 # CFLAGS would also recompile the C libraries that the tests share with `cargo run`.
 C = {"GNUMAKEFLAGS": r"CPPFLAGS=-fPIC\ -I."}
 # `cargo test` with Clippy as the compiler, which refuses warnings: what it has looked at is what is run. `cargo clippy`
-# keeps nothing that can run, and would compile everything for itself. It hands its arguments over in the same variable.
+# keeps nothing that can run, and would compile everything for itself.
 CLIPPY = {
     # Relative to the copy of the checkout. Cargo would recompile the workspace for each other path.
     "RUSTC_WORKSPACE_WRAPPER": "tests/runner/suite/compiler",
-    "CLIPPY_ARGS": "-D__CLIPPY_HACKERY__warnings__CLIPPY_HACKERY__",
+    "CARGO_BUILD_WARNINGS": "deny",
 }
 ENVIRONMENT = {**C, **CLIPPY}
 
