@@ -34,8 +34,8 @@ const NODES: u64 = 50;
 const CLIENTS: u64 = 1024;
 const PROBE_INTERVAL: Duration = Duration::from_millis(5);
 /// Longer than a node takes to free a replaced table of ten million sessions in the background.
-const FREEING_TIME: Duration = Duration::from_secs(60);
-const LIMIT: Duration = Duration::from_secs(600);
+const FREEING_TIME: Duration = Duration::from_mins(1);
+const LIMIT: Duration = Duration::from_mins(10);
 
 #[tokio::main(flavor = "current_thread")]
 async fn main() {

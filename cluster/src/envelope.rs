@@ -282,6 +282,7 @@ fn read_nodes(reader: &mut Reader) -> Result<Vec<NodeId>, Malformed> {
 
 #[cfg(test)]
 mod tests {
+
     use super::*;
     use crate::wire::READS;
 
@@ -346,7 +347,7 @@ mod tests {
             "encoded as version 2 even in a version 1 cluster"
         );
         let read = read_request(Bytes::from_static(b"\x02V\x03"));
-        assert!(matches!(read, Ok(IncomingRequest::Leader(read)) if read == request));
+        assert_matches!(read, Ok(IncomingRequest::Leader(read)) if read == request);
     }
 
     /// These bytes must never change: version 4 nodes send them.
@@ -362,7 +363,7 @@ mod tests {
         for (request, stored) in requests {
             assert_eq!(request.encode(1), stored);
             let read = read_request(Bytes::from_static(stored));
-            assert!(matches!(read, Ok(IncomingRequest::Leader(read)) if read == request));
+            assert_matches!(read, Ok(IncomingRequest::Leader(read)) if read == request);
         }
         let stored = Bytes::from_static(b"\x04I\xac\x02");
         assert_eq!(LeaderReply::Index(300).encode(4), stored);

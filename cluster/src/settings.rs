@@ -47,7 +47,7 @@ pub struct BadSetting(pub &'static str);
 impl Settings {
     /// Validates the settings, and reports the first one that is out of range.
     pub fn check(&self) -> Result<(), BadSetting> {
-        let max = Duration::from_secs(60);
+        let max = Duration::from_mins(1);
         let bounds = [
             (
                 (Duration::from_millis(20)..=Duration::from_secs(5)).contains(&self.heartbeat),

@@ -17,7 +17,7 @@ use crate::compat::replies::get_with_headers;
 use crate::compat::stored_data::upload_is_served;
 
 /// The server may have to wait for the relay's lease.
-const EVENT_TIMEOUT: Duration = Duration::from_secs(60);
+const EVENT_TIMEOUT: Duration = Duration::from_mins(1);
 
 pub fn is_recorded(version: &Path) -> bool {
     version.join("sqlite-token.txt").is_file()

@@ -1,6 +1,7 @@
 //! Benchmarks of the cost of a stanza, which is scanned and parsed once and serialized once per
 //! recipient.
 
+use std::assert_matches;
 use std::hint::black_box;
 
 use divan::Bencher;
@@ -42,7 +43,7 @@ fn read(bencher: Bencher) {
     bencher.bench_local(|| {
         scanner.feed(black_box(MESSAGE.as_bytes()));
         let frame = scanner.next();
-        assert!(matches!(scanner.next(), Ok(None)));
+        assert_matches!(scanner.next(), Ok(None));
         frame
     });
 }
@@ -154,7 +155,7 @@ fn read_sasl_element(bencher: Bencher) {
     bencher.bench_local(|| {
         scanner.feed(black_box(auth));
         let frame = scanner.next();
-        assert!(matches!(scanner.next(), Ok(None)));
+        assert_matches!(scanner.next(), Ok(None));
         matches!(frame, Ok(Some(Frame::Element(_))))
     });
 }

@@ -105,6 +105,8 @@ fn tag_end(bytes: &[u8], mut at: usize) -> Option<usize> {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
     use crate::{Element, Frame, Limits, Scanner, Stanza, StreamCondition, ns};
 
@@ -133,8 +135,7 @@ mod tests {
     fn after_open(message: &[u8]) -> Result<Option<Frame>, StreamCondition> {
         let mut scanner = Scanner::framed(Limits::default());
         scanner.feed(&[OPEN, b" to='a'></open>", &[BOUNDARY], message, &[BOUNDARY]].concat());
-        assert!(
-            matches!(scanner.next(), Ok(Some(Frame::Header(header))) if header.to.as_deref() == Some("a"))
+        assert_matches!(scanner.next(), Ok(Some(Frame::Header(header))) if header.to.as_deref() == Some("a")
         );
         scanner.next().map_err(|error| error.condition)
     }
@@ -142,11 +143,11 @@ mod tests {
     /// RFC 7395 section 3.3.3.
     #[test]
     fn websocket_message_must_be_a_complete_document() {
-        assert!(matches!(
+        assert_matches!(
             after_open(b"<?xml version='1.0'?><presence xmlns='jabber:client'/>"),
             Ok(Some(Frame::Stanza(_)))
-        ));
-        assert!(matches!(after_open(CLOSE), Ok(Some(Frame::Close))));
+        );
+        assert_matches!(after_open(CLOSE), Ok(Some(Frame::Close)));
         assert_eq!(
             after_open(b"<message><body>").err(),
             Some(StreamCondition::NotWellFormed)

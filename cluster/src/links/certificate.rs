@@ -35,7 +35,7 @@ pub enum MakeError {
 }
 
 /// How far the start of validity lies in the past, to tolerate slow clocks.
-const CLOCK_SKEW_ALLOWANCE: Duration = Duration::from_secs(86_400);
+const CLOCK_SKEW_ALLOWANCE: Duration = Duration::from_hours(24);
 
 /// Creates a private CA for the cluster. Throughout this module, `now` is the time since the Unix
 /// epoch.
@@ -118,6 +118,7 @@ impl From<rcgen::Error> for MakeError {
 
 #[cfg(test)]
 mod tests {
+
     use rustls::pki_types::pem::PemObject;
 
     use super::*;
@@ -125,7 +126,7 @@ mod tests {
     #[test]
     fn certificate_is_valid_only_for_its_nodes_host() {
         let now = Duration::from_secs(1_800_000_000);
-        let day = Duration::from_secs(86_400);
+        let day = Duration::from_hours(24);
         let authority = make_authority(now, day * 365).unwrap();
         let check = |node: &str, other: &str| {
             let pair = make_certificate(&authority, node, now, day).unwrap();

@@ -20,11 +20,11 @@ use super::Inner;
 
 const TICK: Duration = Duration::from_millis(200);
 /// How long entries are kept after they were applied.
-const RETENTION: Duration = Duration::from_secs(60);
+const RETENTION: Duration = Duration::from_mins(1);
 /// Number of entries before the snapshot that are always kept.
 const RETAINED_ENTRIES: u64 = 256;
 /// The retention of a log with records. It bounds how long deleted data remains in the log.
-const RECORD_RETENTION: Duration = Duration::from_secs(24 * 3600);
+const RECORD_RETENTION: Duration = Duration::from_hours(24);
 /// The approximate number of positions that are remembered for a log with records.
 const RECORD_POSITIONS: u32 = 1024;
 

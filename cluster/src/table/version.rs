@@ -97,6 +97,8 @@ impl SessionTable {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
     use crate::{BatchReply, Boot, Command, SnapshotError};
 
@@ -105,7 +107,7 @@ mod tests {
             node: NodeId(node),
             start,
         };
-        assert!(matches!(table.apply(up), Reply::NodeUp { .. }));
+        assert_matches!(table.apply(up), Reply::NodeUp { .. });
     }
 
     fn announce(table: &SessionTable, node: u32, reads: u8) {
@@ -199,7 +201,7 @@ mod tests {
         );
         let old = SessionTable::default().reading(1);
         let refused = old.restore(&mut &bytes[..]).unwrap_err();
-        assert!(matches!(refused, SnapshotError::TooNew(_)), "{refused}");
+        assert_matches!(refused, SnapshotError::TooNew(_), "{refused}");
         assert_eq!((old.version(), old.nodes().len()), (1, 0));
         assert_eq!(again.node(NodeId(1)).map(|seen| seen.boot), Some(Boot(10)));
     }

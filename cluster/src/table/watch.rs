@@ -21,7 +21,7 @@ use tokio::time::Instant;
 use super::AccountHash;
 
 /// Minimum duration of a watch. The maximum is twice as long.
-const WATCH_DURATION: Duration = Duration::from_secs(60);
+const WATCH_DURATION: Duration = Duration::from_mins(1);
 /// Maximum number of accounts per shard and generation that are tracked exactly.
 const EXACT_MAX: usize = 1024;
 /// Size of a Bloom filter: 64 KiB, or 8 MiB for all shards and both generations.
@@ -126,6 +126,7 @@ fn filter_bits(account: AccountHash) -> (usize, u64) {
 
 #[cfg(test)]
 mod tests {
+
     use super::*;
 
     #[test]

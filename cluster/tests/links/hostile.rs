@@ -4,6 +4,7 @@
 //! The client in this file is written directly from the format tables in `hello.rs`, `frame.rs` and
 //! `proof.rs`. It sends the same bytes as a version 1 node.
 
+use std::assert_matches;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
@@ -408,7 +409,7 @@ async fn unauthenticated_connections_are_limited_and_do_not_block_peers() {
         let mut received = [0; 1];
         let closing = tokio::time::timeout(TIMEOUT, stream.read(&mut received));
         let closed = closing.await.expect("the node closes the connection");
-        assert!(matches!(closed, Ok(0) | Err(_)));
+        assert_matches!(closed, Ok(0) | Err(_));
     }
 }
 

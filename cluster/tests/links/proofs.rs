@@ -12,7 +12,7 @@ use rustls::pki_types::{CertificateDer, UnixTime};
 
 use crate::links::mesh::{Node, TIMEOUT, node, parts, text, until};
 
-const DAY: Duration = Duration::from_secs(86_400);
+const DAY: Duration = Duration::from_hours(24);
 
 async fn probe(from: &Node, at: &Node) -> Result<ProbeReply, ConnectError> {
     from.links.probe(&at.address().to_string(), TIMEOUT).await

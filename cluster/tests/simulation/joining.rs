@@ -1,6 +1,7 @@
 //! Membership and voters when nodes join concurrently, change address, lose their disk, leave, or
 //! force a new cluster.
 
+use std::assert_matches;
 use std::time::Duration;
 
 use cluster::{BootstrapError, Cluster, ClusterError, NodeId, Presence, Role, Settings};
@@ -28,10 +29,7 @@ fn cluster_cannot_be_created_twice() {
     for_seeds(1, 1, |sim| async move {
         let member = sim.member(1);
         let error = member.create_cluster().await.unwrap_err();
-        assert!(
-            matches!(error, BootstrapError::AlreadyInitialized(_)),
-            "{error}"
-        );
+        assert_matches!(error, BootstrapError::AlreadyInitialized(_), "{error}");
         #[expect(deprecated, reason = "the former interface must keep working")]
         let again: Result<(), String> = member.bootstrap().await;
         assert!(again.is_err());

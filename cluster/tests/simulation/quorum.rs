@@ -131,7 +131,7 @@ fn leader_has_no_quorum_while_the_disks_of_both_followers_hang() {
         })
         .await;
         set_sync_time(0);
-        sim.within(Duration::from_secs(60), "a quorum", |_| {
+        sim.within(Duration::from_mins(1), "a quorum", |_| {
             member.status().has_quorum
         })
         .await;

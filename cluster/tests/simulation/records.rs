@@ -1,5 +1,6 @@
 //! Every node reads the confirmed records in the same order, and keeps them until it releases them.
 
+use std::assert_matches;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -122,12 +123,12 @@ fn log_over_its_limit_is_purged_only_as_far_as_it_is_released() {
 
         log.release(100);
         sleep(Duration::from_secs(1)).await;
-        assert!(matches!(log.read(99).await, Err(ReadError::Purged)));
+        assert_matches!(log.read(99).await, Err(ReadError::Purged));
         assert!(log.read(100).await.is_ok());
 
         log.release(log.committed());
         sleep(Duration::from_secs(1)).await;
-        assert!(matches!(log.read(100).await, Err(ReadError::Purged)));
+        assert_matches!(log.read(100).await, Err(ReadError::Purged));
         sim
     });
 }

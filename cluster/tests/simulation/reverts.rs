@@ -1,5 +1,6 @@
 //! A node whose disk is reverted never mixes two histories, and never stops a quorum.
 
+use std::assert_matches;
 use std::time::Duration;
 
 use cluster::{Cluster, MemoryDisk, NodeId};
@@ -30,7 +31,7 @@ fn learner_neither_follows_nor_writes_to_its_reverted_leader() {
             None
         );
         let conflicts = sim.member(2).conflicts();
-        assert!(matches!(conflicts[..], [one] if one.node == NodeId(1) && one.quorum.is_some()));
+        assert_matches!(conflicts[..], [one] if one.node == NodeId(1) && one.quorum.is_some());
         assert!(!sim.member(2).status().has_quorum);
         assert_eq!(sim.tables()[&2], before);
         bind_many(&sim, 1, "dave", 1).await;

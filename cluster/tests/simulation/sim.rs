@@ -439,7 +439,7 @@ impl Sim {
         let member = self.member(new);
         (
             new,
-            tokio::spawn(async move { member.join(by, Duration::from_secs(60)).await }),
+            tokio::spawn(async move { member.join(by, Duration::from_mins(1)).await }),
         )
     }
 

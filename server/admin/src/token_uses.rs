@@ -12,7 +12,7 @@ use meerkat_services::admin_tokens::{self, NamedToken};
 use meerkat_storage::{Capability, StoreError};
 use parking_lot::Mutex;
 
-const WRITE_INTERVAL: Duration = Duration::from_secs(60);
+const WRITE_INTERVAL: Duration = Duration::from_mins(1);
 
 /// The uses on this node that are not stored yet: the name and the time, by the token's hash.
 #[derive(Default)]

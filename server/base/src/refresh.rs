@@ -11,7 +11,7 @@ use crate::string_enum;
 
 /// A source that is queried only on demand may have recovered unnoticed, so its failure counts only
 /// for this long. Keys and metadata are fetched every ten minutes while they are in use.
-const ON_DEMAND_FAILURE_LASTS: Duration = Duration::from_secs(15 * 60);
+const ON_DEMAND_FAILURE_LASTS: Duration = Duration::from_mins(15);
 
 /// The trackers of this process that have recorded an outcome.
 static TRACKERS: Mutex<Vec<Weak<Tracked>>> = Mutex::new(Vec::new());

@@ -20,7 +20,7 @@ use super::terminal::escape;
 
 /// The limit of the stop, and then of the start. Attempts to copy the database do not count, because
 /// the server limits them. The pauses between them do, so a copy that keeps failing ends the wait.
-const TIMEOUT: Duration = Duration::from_secs(120);
+const TIMEOUT: Duration = Duration::from_mins(2);
 
 /// The state of a server before a command that may restart it.
 pub struct JoinWatch<'a> {

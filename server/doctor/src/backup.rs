@@ -22,7 +22,7 @@ const DAILY_MAX_AGE: Millis = 2 * DAY;
 /// Long enough for a weekly cron job.
 const MANUAL_MAX_AGE: Millis = 8 * DAY;
 /// The time after a start in which the first attempt may be outstanding.
-const FIRST_ATTEMPT_WITHIN: Duration = Duration::from_secs(3_600);
+const FIRST_ATTEMPT_WITHIN: Duration = Duration::from_hours(1);
 
 /// Returns the time of the last backup of any node, if the store has one.
 pub(super) async fn last_in_cluster(node: Option<&Node>) -> Option<Millis> {

@@ -15,7 +15,7 @@ use super::{ClusterNode, JoinProgress, OpenError};
 /// Number of node ids whose position is kept, most recent first. The ids of removed nodes count
 /// too.
 const MAX_NODES: u32 = 1_024;
-const RECORD_INTERVAL: Duration = Duration::from_secs(60);
+const RECORD_INTERVAL: Duration = Duration::from_mins(1);
 /// Timeout for the final write, so that an unavailable database does not block shutdown.
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(2);
 

@@ -16,7 +16,7 @@ use super::{ActionError, ClusterMode, ClusterNode, Membership};
 /// Interval at which the leader checks whether all members read a newer version.
 const CHECK_INTERVAL: Duration = Duration::from_secs(5);
 /// Interval at which the leader queries the database once they do.
-const DATABASE_POLL_INTERVAL: Duration = Duration::from_secs(60);
+const DATABASE_POLL_INTERVAL: Duration = Duration::from_mins(1);
 /// Timeout for raising the version.
 const UPGRADE_TIMEOUT: Duration = Duration::from_secs(20);
 

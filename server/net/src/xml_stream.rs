@@ -186,7 +186,7 @@ impl XmlStream {
 pub const SENDING_TIMEOUT: Duration = Duration::from_secs(20);
 /// The TCP timeout of a stream that only receives. It is long enough to survive a network
 /// partition, since many servers buffer stanzas only in their connection.
-pub const RECEIVING_TIMEOUT: Duration = Duration::from_secs(300);
+pub const RECEIVING_TIMEOUT: Duration = Duration::from_mins(5);
 
 /// Makes the kernel close the connection if the peer is unresponsive for `timeout`. Keepalive
 /// probes start after one idle minute.
@@ -194,7 +194,7 @@ pub fn set_tcp_timeout(stream: &TcpStream, timeout: Duration) {
     let socket = SockRef::from(stream);
     let _ = socket.set_tcp_keepalive(
         &TcpKeepalive::new()
-            .with_time(Duration::from_secs(60))
+            .with_time(Duration::from_mins(1))
             .with_interval(timeout / 10),
     );
     #[cfg(target_os = "linux")]

@@ -21,7 +21,7 @@ use super::Node;
 /// The job's name in `meerkatctl server jobs`.
 pub const JOB: &str = "backup";
 /// The job polls the date, because a timer would miss a suspension and a change of the clock.
-const POLL_INTERVAL: Duration = Duration::from_secs(60);
+const POLL_INTERVAL: Duration = Duration::from_mins(1);
 const FLUSH_TIMEOUT: Duration = Duration::from_secs(30);
 /// The shared item with the time of the last backup of any node of a cluster on SQLite.
 const COLLECTION: &str = "backup";

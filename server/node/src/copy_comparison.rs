@@ -14,7 +14,7 @@ use super::Node;
 /// The interval at which the stored result and the configuration are read.
 const POLL_INTERVAL: Duration = Duration::from_secs(5);
 /// The time without a comparison after a start and after an attempt, unless the interval is shorter.
-const MIN_PAUSE: Duration = Duration::from_secs(10 * 60);
+const MIN_PAUSE: Duration = Duration::from_mins(10);
 
 impl Node {
     pub(super) fn watch_copies(self: &Arc<Self>, job: JobBuilder) {

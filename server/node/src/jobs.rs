@@ -19,7 +19,7 @@ use super::Node;
 /// Interval at which the expiry clock checks whether to record its time.
 const EXPIRY_CLOCK_INTERVAL: Duration = Duration::from_secs(5);
 /// Interval at which the node checks whether the database upgrade can be finished.
-const UPGRADE_CHECK_INTERVAL: Duration = Duration::from_secs(5 * 60);
+const UPGRADE_CHECK_INTERVAL: Duration = Duration::from_mins(5);
 const CLAIM_RETRY_DELAY: Duration = Duration::from_millis(250);
 
 impl Node {
@@ -250,13 +250,10 @@ mod tests {
         );
         let node = node.await.expect("a node");
         let begun = Instant::now();
-        tokio::time::timeout(
-            Duration::from_secs(100 * 3_600),
-            node.spawn_schema_upgrade(),
-        )
-        .await
-        .ok()?
-        .expect("the job ends without a panic");
+        tokio::time::timeout(Duration::from_hours(100), node.spawn_schema_upgrade())
+            .await
+            .ok()?
+            .expect("the job ends without a panic");
         Some(begun.elapsed().as_secs() / 3_600)
     }
 

@@ -20,7 +20,7 @@ use super::Node;
 
 /// The limit on series of one kind. Those that need attention first are kept.
 const MAX_OF_KIND: usize = 100;
-const WARN_AGAIN_AFTER: Duration = Duration::from_secs(24 * 3_600);
+const WARN_AGAIN_AFTER: Duration = Duration::from_hours(24);
 
 /// The state that a node keeps for this.
 pub struct Renewals {

@@ -25,7 +25,7 @@ use super::wiring::domains;
 pub(super) const ANNOUNCE_TIMEOUT: Duration = Duration::from_secs(8);
 /// The first and the longest delay after a failed removal.
 const RETRY_DELAY: Duration = Duration::from_secs(5);
-const RETRY_LIMIT: Duration = Duration::from_secs(60);
+const RETRY_LIMIT: Duration = Duration::from_mins(1);
 /// Time that the sessions of a removed or disabled domain get to send their final presence.
 const FINAL_PRESENCE_TIMEOUT: Duration = Duration::from_millis(500);
 

@@ -67,7 +67,7 @@ impl Default for IncompleteLogins {
         IncompleteLogins {
             sessions: Mutex::default(),
             has_any: AtomicBool::new(false),
-            closes: Mutex::new(RateLimit::per(Duration::from_secs(3600))),
+            closes: Mutex::new(RateLimit::per(Duration::from_hours(1))),
             added: Arc::default(),
         }
     }

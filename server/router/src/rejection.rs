@@ -96,6 +96,8 @@ impl From<Rejection> for StanzaError {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
 
     /// Nodes exchange a stanza error as its element.
@@ -103,6 +105,6 @@ mod tests {
     fn size_limit_is_recognized_after_serialization() {
         let element = too_large_error("a subject", 10).to_element();
         let error = StanzaError::from_element(&element).unwrap();
-        assert!(matches!(Rejection::from(error), Rejection::TooLarge(_)));
+        assert_matches!(Rejection::from(error), Rejection::TooLarge(_));
     }
 }

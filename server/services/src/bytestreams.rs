@@ -25,8 +25,8 @@ use tokio::sync::Notify;
 use tokio::time::{Instant, sleep_until, timeout};
 use xmpp_core::BareJid;
 
-const ACTIVATION_TIMEOUT: Duration = Duration::from_secs(120);
-const IDLE_TIMEOUT: Duration = Duration::from_secs(300);
+const ACTIVATION_TIMEOUT: Duration = Duration::from_mins(2);
+const IDLE_TIMEOUT: Duration = Duration::from_mins(5);
 const BUFFER_BYTES: usize = 64 << 10;
 /// The SOCKS5 reply "connection not allowed by ruleset".
 pub const REFUSED: [u8; 10] = [5, 2, 0, 1, 0, 0, 0, 0, 0, 0];

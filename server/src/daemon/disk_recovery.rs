@@ -13,7 +13,7 @@ use meerkat_membership::ClusterDirectory;
 /// The environment variable that is `true` in a process that such a restart has started.
 pub const MARKER: &str = "MEERKAT_RESTARTED_AFTER_LOG_FAILURE";
 /// A log that fails again within this time, on a disk with free space, has a persistent fault.
-const STABLE_AFTER: Duration = Duration::from_secs(300);
+const STABLE_AFTER: Duration = Duration::from_mins(5);
 /// The free space that a start needs.
 const PROBE_BYTES: usize = 16 << 20;
 const PROBE_INTERVAL: Duration = Duration::from_secs(2);

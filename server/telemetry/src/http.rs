@@ -220,6 +220,8 @@ impl AsyncWrite for Connection {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use meerkat_base::task::Task;
     use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
@@ -320,7 +322,7 @@ mod tests {
         stream.write_all(b"GET /healthz HT").await.unwrap();
         // No response is expected, since the request was incomplete.
         let read = stream.read(&mut [0; 64]).await;
-        assert!(matches!(read, Ok(0) | Err(_)), "{read:?}");
+        assert_matches!(read, Ok(0) | Err(_), "{read:?}");
         assert!(started.elapsed() >= IDLE && started.elapsed() < 2 * IDLE);
     }
 

@@ -23,7 +23,7 @@ use crate::admission::{Admission, ListenerLimit, Permit};
 /// Pause after `accept` has failed for lack of file descriptors or memory, so that other tasks can
 /// free some.
 const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
-const LOG_ERRORS_EVERY: Duration = Duration::from_secs(60);
+const LOG_ERRORS_EVERY: Duration = Duration::from_mins(1);
 /// The byte that the telnet health check sends: Ctrl-D.
 const HEALTH_CHECK: u8 = 0x04;
 /// Maximum number of refused connections per port that may wait to send that byte, and their

@@ -72,7 +72,7 @@ pub async fn account(nodes: &Nodes, node: usize, ledgers: &[Ledger]) -> Account 
         None => {
             // Unlike a read through the node, a copy does not wait for the replica to catch up.
             wait_until!(
-                Duration::from_secs(120),
+                Duration::from_mins(2),
                 nodes.read_database(node),
                 "the replica stays behind"
             );

@@ -14,7 +14,7 @@ use crate::nodes::Nodes;
 use crate::upgrade::roll;
 
 /// Includes the minute that the leader may take to raise the cluster version.
-const TIMEOUT: Duration = Duration::from_secs(180);
+const TIMEOUT: Duration = Duration::from_mins(3);
 /// A scan has a low priority, and gives up before the WAL that it holds back fills the node's small
 /// disk. At this rate, the senders neither starve it nor fill the disk within `TIMEOUT`.
 const SEND_INTERVAL: Duration = Duration::from_millis(250);

@@ -16,7 +16,7 @@ use crate::nodes::{Nodes, Roles};
 use crate::upgrade::upgrade;
 
 /// The time within which a fault must take effect, and logins must recover.
-const TIMEOUT: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_mins(1);
 /// The number of messages that a stopped replica misses if speed thresholds are checked.
 const MISSED_MESSAGES: u32 = 20_000;
 const OUT_OF_SERVICE: &str = "this node is out of service";
@@ -291,7 +291,7 @@ pub async fn happen(
             for node in &all {
                 nodes.stop(*node).await;
                 nodes.start(*node);
-                if let Err(error) = nodes.agree(Duration::from_secs(60)).await {
+                if let Err(error) = nodes.agree(Duration::from_mins(1)).await {
                     seen.notes
                         .push(format!("node {} did not rejoin: {error}", node + 1));
                 }

@@ -64,7 +64,7 @@ async fn main() {
         disk::create(&nodes.data(node), disk_megabytes);
         nodes.start(node);
     }
-    match nodes.agree(Duration::from_secs(60)).await {
+    match nodes.agree(Duration::from_mins(1)).await {
         Ok(seconds) => println!(
             "chaos: {} nodes are one cluster after {seconds:.1} s",
             nodes.count
@@ -138,14 +138,14 @@ async fn act(
         receivers.spawn(clients::receive(world.clone(), pair));
     }
     wait_until!(
-        Duration::from_secs(120),
+        Duration::from_mins(2),
         world.is_flowing() && world.logins() > 2 * PAIRS,
         "the load does not start before {}",
         fault.name()
     );
     let logins = world.logins();
     let mut seen = faults::happen(fault, nodes, &world, &mut senders, lasts).await;
-    let agreed = nodes.agree(Duration::from_secs(60)).await;
+    let agreed = nodes.agree(Duration::from_mins(1)).await;
     sleep(Duration::from_secs(2)).await;
     // The set of messages that must arrive is final only once the senders have stopped.
     world.stop_sending.store(true, Ordering::Relaxed);
@@ -225,7 +225,7 @@ fn report(
 async fn until_all_arrived(ledgers: &[Ledger]) {
     let started = Instant::now();
     sleep(Duration::from_secs(5)).await;
-    while started.elapsed() < Duration::from_secs(120) {
+    while started.elapsed() < Duration::from_mins(2) {
         let is_complete = |ledger: &Ledger| {
             let arrived = ledger.arrived.lock();
             let refused = ledger.refused.lock();

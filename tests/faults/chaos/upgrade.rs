@@ -14,7 +14,7 @@ use crate::faults::Seen;
 use crate::nodes::Nodes;
 
 /// Timeout for steps that the cluster performs automatically.
-const TIMEOUT: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_mins(1);
 /// Well below the minute after which a node reads the domains without an announcement.
 const ANNOUNCEMENT_TIMEOUT: Duration = Duration::from_secs(20);
 

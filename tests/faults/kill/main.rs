@@ -34,7 +34,7 @@ const WINDOW: u64 = 20;
 /// Idle time after which a receiver expects no further messages.
 const QUIET: Duration = Duration::from_secs(3);
 /// Timeout for a start, a login, or the next message of a backlog. Allows for a busy machine.
-const TIMEOUT: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_mins(1);
 
 /// The delivery record of one pair, across all restarts of the server.
 #[derive(Default)]

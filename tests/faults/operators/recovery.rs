@@ -1,6 +1,7 @@
 //! Invariant: every end state recovers by docs/operate/disaster-recovery.md. The operator here sees
 //! only what the nodes report.
 
+use std::assert_matches;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
@@ -204,8 +205,9 @@ impl World {
                         .remove(&name, true, Departure::default())
                         .await
                 });
-                assert!(
-                    matches!(removed, Some(Ok(_) | Err(ActionError::UnknownNode(_)))),
+                assert_matches!(
+                    removed,
+                    Some(Ok(_) | Err(ActionError::UnknownNode(_))),
                     "{removed:?}"
                 );
             }

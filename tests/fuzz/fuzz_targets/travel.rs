@@ -4,6 +4,8 @@
 //!
 //! The input is a tape of choices from which documents are generated.
 
+use std::assert_matches;
+
 use libfuzzer_sys::fuzz_target;
 use meerkat_fuzz::{oracle, tape};
 use xmpp_core::xml::Fault;
@@ -32,7 +34,7 @@ fuzz_target!(|data: &[u8]| {
         format!("<message xmlns:p='urn:p' xmlns:q='urn:q' xmlns:x='urn:x'>{content}</message>");
     let mut scanner = Scanner::new(Limits::default());
     scanner.feed(HEADER.as_bytes());
-    assert!(matches!(scanner.next(), Ok(Some(Frame::Header(_)))));
+    assert_matches!(scanner.next(), Ok(Some(Frame::Header(_))));
     scanner.feed(original.as_bytes());
     let expected = oracle::read(&format!("{HEADER}{original}</stream:stream>"));
     match scanner.next() {

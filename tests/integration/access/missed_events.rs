@@ -1,6 +1,7 @@
 //! Events that a stream can miss: those that happen before it binds, and those that happen while its
 //! node is cut off (docs/SECURITY.md, "When access ends").
 
+use std::assert_matches;
 use std::net::{Ipv4Addr, SocketAddr};
 use std::time::Duration;
 
@@ -134,7 +135,7 @@ async fn returning_node_removes_its_occupants_from_the_rooms_of_a_disabled_domai
         command("muc/createInstantRoom", creation).await;
         let join = format!("<presence to='{room}/J'><x xmlns='{MUC}'/></presence>");
         let subject = juliet.ask(&join, |node| node.name == "message").await;
-        assert!(matches!(subject, Ok(Some(_))), "{room}");
+        assert_matches!(subject, Ok(Some(_)), "{room}");
     }
 
     cut_off(&server).await;

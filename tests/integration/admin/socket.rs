@@ -1,3 +1,4 @@
+use std::assert_matches;
 use std::os::unix::fs::PermissionsExt;
 use std::os::unix::net::UnixStream;
 use std::path::Path;
@@ -10,10 +11,7 @@ async fn socket_is_owner_only_and_deleted_on_drop() {
     let path = folder.path().join("ctl.sock");
     let socket = ControlSocket::bind(&path).unwrap();
     assert_eq!(path.metadata().unwrap().permissions().mode() & 0o777, 0o600);
-    assert!(matches!(
-        ControlSocket::bind(&path),
-        Err(SocketError::InUse(_))
-    ));
+    assert!(matches!(ControlSocket::bind(&path), Err(SocketError::InUse(_))));
     assert!(UnixStream::connect(&path).is_ok());
     drop(socket);
     assert!(!path.exists());
@@ -40,10 +38,7 @@ async fn other_files_are_not_removed() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("ctl.sock");
     std::fs::write(&path, "a diary").unwrap();
-    assert!(matches!(
-        ControlSocket::bind(&path),
-        Err(SocketError::NotASocket(_))
-    ));
+    assert!(matches!(ControlSocket::bind(&path), Err(SocketError::NotASocket(_))));
     assert_eq!(std::fs::read(&path).unwrap(), b"a diary");
 }
 
@@ -51,5 +46,5 @@ async fn other_files_are_not_removed() {
 async fn too_long_path_is_reported() {
     let path = Path::new("/tmp").join("a".repeat(120));
     let error = ControlSocket::bind(&path).err().unwrap();
-    assert!(matches!(error, SocketError::TooLong(_)), "{error}");
+    assert_matches!(error, SocketError::TooLong(_), "{error}");
 }

@@ -287,7 +287,7 @@ fn slow_down_a_follower(site: &mut Site) {
     let begun = Instant::now();
     thread::scope(|scope| {
         scope.spawn(|| {
-            while !is_over.load(Ordering::Relaxed) && begun.elapsed() < Duration::from_secs(60) {
+            while !is_over.load(Ordering::Relaxed) && begun.elapsed() < Duration::from_mins(1) {
                 talker.chat(&listener, "traffic");
                 thread::sleep(Duration::from_millis(200));
             }

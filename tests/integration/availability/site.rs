@@ -135,7 +135,7 @@ impl Site {
                 node = (node + 1) % 3;
                 self.log_in(node, &name).map(|moved| *user = moved).is_ok()
             };
-            block_until!(Duration::from_secs(60), has_moved(), "{name} cannot log in");
+            block_until!(Duration::from_mins(1), has_moved(), "{name} cannot log in");
         }
     }
 }

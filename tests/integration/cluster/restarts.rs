@@ -14,7 +14,7 @@ use xmpp_core::{Kind, Stanza, Type, ns};
 
 const PHONES: usize = 1_000;
 const ROOMS: usize = 30;
-const TIMEOUT: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_mins(1);
 
 /// A client with a resumable session.
 struct User {

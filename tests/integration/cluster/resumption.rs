@@ -1,6 +1,7 @@
 //! Session resumption on another node, with real servers: changes in the Raft log reach every
 //! node's router.
 
+use std::assert_matches;
 use std::time::Duration;
 
 use meerkat_tests::client::Client;
@@ -21,8 +22,9 @@ async fn until_listed(client: &mut Client, resource: &str, type_: Type) {
             && stanza.from.as_ref().and_then(|from| from.resource()) == Some(resource)
     };
     let seen = timeout(TIMEOUT, client.until(is_match)).await;
-    assert!(
-        matches!(seen, Ok(Some(()))),
+    assert_matches!(
+        seen,
+        Ok(Some(())),
         "{resource} sent no presence of type {type_:?}"
     );
 }

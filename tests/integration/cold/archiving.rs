@@ -1,6 +1,7 @@
 //! Moves to the cold archive that are interrupted at any step, or run concurrently with reads and
 //! writes.
 
+use std::assert_matches;
 use std::pin::Pin;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::task::{Context, Poll};
@@ -137,8 +138,9 @@ async fn node_without_the_lease_moves_nothing() {
         .cold
         .move_before(&mut sleeper, before, fixture.now)
         .await;
-    assert!(
-        matches!(slept, Err(meerkat_storage::StoreError::Conflict(_))),
+    assert_matches!(
+        slept,
+        Err(meerkat_storage::StoreError::Conflict(_)),
         "{slept:?}"
     );
     assert_eq!(fixture.catalogue().await, []);

@@ -192,7 +192,7 @@ async fn files_that_no_domain_retains_are_dropped_whole() {
         let fixture = Fixture::new(kind).await;
         fixture.move_older(60).await;
         let files = fixture.catalogue().await;
-        let time = std::time::Duration::from_secs(60);
+        let time = std::time::Duration::from_mins(1);
         let lease = fixture
             .cold
             .lease(Job::Partitions, "test", time)

@@ -1,5 +1,7 @@
 //! Cold archive files that are unreachable, missing or corrupt.
 
+use std::assert_matches;
+
 use bytes::Bytes;
 use meerkat_backends::s3::{self, S3};
 use meerkat_base::time::DAY;
@@ -56,8 +58,9 @@ async fn s3_outage_never_yields_an_incomplete_page() {
                 50,
             )
             .await;
-            assert!(
-                matches!(all, Err(StoreError::Unavailable(_))),
+            assert_matches!(
+                all,
+                Err(StoreError::Unavailable(_)),
                 "{kind:?} {end:?}: {all:?}"
             );
         }
@@ -90,10 +93,7 @@ async fn s3_outage_never_yields_an_incomplete_page() {
             )
             .await;
         if kind == Kind::Sqlite {
-            assert!(
-                matches!(moving, Err(StoreError::Unavailable(_))),
-                "{moving:?}"
-            );
+            assert_matches!(moving, Err(StoreError::Unavailable(_)), "{moving:?}");
         }
         assert_eq!(fixture.catalogue().await, files);
         server.control("start");
@@ -165,9 +165,9 @@ async fn a_flipped_byte_and_a_missing_file_are_found() {
         };
         let read = try_all(&*other, fixture.romeo, &within, PageEnd::Oldest, 50).await;
         if damaged {
-            assert!(matches!(read, Err(StoreError::Corrupt(_))), "{read:?}")
+            assert_matches!(read, Err(StoreError::Corrupt(_)), "{read:?}")
         } else {
-            assert!(matches!(read, Err(StoreError::Unavailable(_))), "{read:?}")
+            assert_matches!(read, Err(StoreError::Unavailable(_)), "{read:?}")
         }
     }
 }

@@ -1,5 +1,6 @@
 //! Accounts that are deleted while a file with their messages is being written.
 
+use std::assert_matches;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -40,7 +41,7 @@ async fn deletion_during_a_move_leaves_no_file() {
         let moved = uploads
             .interrupt(moving, fixture.remove_account(ROMEO))
             .await;
-        assert!(matches!(moved, Err(StoreError::Conflict(_))), "{moved:?}");
+        assert_matches!(moved, Err(StoreError::Conflict(_)), "{moved:?}");
         cold.compact(&mut lease, fixture.now)
             .await
             .expect("compacts");

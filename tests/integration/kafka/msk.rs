@@ -118,7 +118,7 @@ fn the_token_is_a_presigned_url() {
     variables.extend(role.iter().map(|(name, value)| (*name, value.as_str())));
     let server = ProcessServer::start_with(&variables);
     let token = tokens
-        .recv_timeout(Duration::from_secs(60))
+        .recv_timeout(Duration::from_mins(1))
         .unwrap_or_else(|_| panic!("no login: {}", server.log()));
 
     let url = String::from_utf8(URL_SAFE_NO_PAD.decode(token).expect("base64url")).expect("a URL");

@@ -101,7 +101,7 @@ fn put_url(juliet: &mut BlockingClient) -> String {
 
 #[track_caller]
 fn until(server: &ProcessServer, mut is_so: impl FnMut() -> bool) {
-    block_until!(Duration::from_secs(60), is_so(), "{}", server.log());
+    block_until!(Duration::from_mins(1), is_so(), "{}", server.log());
 }
 
 /// versitygw checks the signatures. It rejects session tokens that it did not issue, so they are

@@ -1,6 +1,7 @@
 //! The checks of `meerkatctl doctor` that reach a running server by its DNS names
 //! (docs/operate/doctor.md).
 
+use std::assert_matches;
 use std::io::{BufRead, BufReader, Write};
 use std::net::TcpListener;
 
@@ -283,8 +284,7 @@ fn localhost_has_no_failure() {
         "invitations",
     ] {
         let found = of(&report, &format!("{feature} localhost"));
-        assert!(
-            matches!(&found[..], [one] if one.starts_with("ok ")),
+        assert_matches!(&found[..], [one] if one.starts_with("ok "),
             "{feature}: {found:?}"
         );
     }

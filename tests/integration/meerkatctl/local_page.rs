@@ -37,7 +37,7 @@ fn connect(server: &ProcessServer) -> TcpStream {
     let address = server.json(&["status"])["server"]["status"]["http"][0]["address"].clone();
     let stream = TcpStream::connect(address.as_str().expect("an address")).expect("a connection");
     stream
-        .set_read_timeout(Some(std::time::Duration::from_secs(60)))
+        .set_read_timeout(Some(std::time::Duration::from_mins(1)))
         .expect("a timeout");
     stream
 }

@@ -322,7 +322,7 @@ async fn storm(seed: u64) -> usize {
             .map(|app| app.run(StdRng::from_rng(&mut chance), &is_over)),
     );
     let (running, ()) = tokio::join!(
-        tokio::time::timeout(Duration::from_secs(120), running),
+        tokio::time::timeout(Duration::from_mins(2), running),
         faults
     );
     let mut apps = running.expect("every message gets an answer");

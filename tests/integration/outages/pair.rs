@@ -16,7 +16,7 @@ use xmpp_core::{ErrorType, Kind, Stanza, ns};
 /// Maximum number of unacknowledged messages per sender.
 const WINDOW: usize = 10;
 /// Timeout for messages in flight. `QUIET` is the idle time after which a stopping client finishes.
-pub const TIMEOUT: Duration = Duration::from_secs(60);
+pub const TIMEOUT: Duration = Duration::from_mins(1);
 const QUIET: Duration = Duration::from_secs(2);
 
 /// The outcomes of a sender's messages.

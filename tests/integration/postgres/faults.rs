@@ -3,6 +3,7 @@
 //! A message reported as saved is stored exactly once. A message reported as not saved is not
 //! stored.
 
+use std::assert_matches;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
@@ -98,10 +99,7 @@ async fn database_restart_loses_nothing_and_is_overcome_in_time() {
         tokio::time::sleep(Duration::from_secs(7)).await;
         let started = Instant::now();
         let refused = save(&store, &[load.owner], "while it is away").await;
-        assert!(
-            matches!(refused, Err(StoreError::Unavailable(_))),
-            "{refused:?}"
-        );
+        assert_matches!(refused, Err(StoreError::Unavailable(_)), "{refused:?}");
         speed::assert_under("the refusal", started.elapsed(), Duration::from_secs(1));
         let report = refused
             .map_err(|error| error.to_string())
@@ -113,14 +111,11 @@ async fn database_restart_loses_nothing_and_is_overcome_in_time() {
             )),
             "{report}"
         );
-        assert!(matches!(
-            store.health().await,
-            Err(StoreError::Unavailable(_))
-        ));
+        assert_matches!(store.health().await, Err(StoreError::Unavailable(_)));
         control(&server, "start").await;
         let started = Instant::now();
         wait_until!(
-            Duration::from_secs(60),
+            Duration::from_mins(1),
             store.health().await.is_ok()
                 && save(&store, &[load.owner], &resumed_after(started))
                     .await

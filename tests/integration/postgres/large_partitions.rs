@@ -1,6 +1,7 @@
 //! Partitions and retention of a large database: months are split into days, and no job reads or
 //! writes in proportion to the data that it keeps.
 
+use std::assert_matches;
 use std::path::Path;
 use std::time::Duration;
 
@@ -139,7 +140,7 @@ async fn drop_reads_neither_its_whole_partition_nor_all_queues() {
     let lost = lease(&store).await;
     store.release(&lost).await.expect("releases");
     let refused = store.maintain_archives(&lost, &all).await;
-    assert!(matches!(refused, Err(StoreError::Conflict(_))));
+    assert_matches!(refused, Err(StoreError::Conflict(_)));
     close(&store, &url).await;
     let read = number(&url, MESSAGE_READS).await;
     assert!((1_000..1_500).contains(&read), "{read} messages");

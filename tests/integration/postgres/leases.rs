@@ -1,5 +1,6 @@
 //! Leases between two servers that share a database.
 
+use std::assert_matches;
 use std::time::Duration;
 
 use meerkat_storage::{Job, Lease, Leases, Store, StoreError, Users, Write};
@@ -9,7 +10,7 @@ use sqlx::postgres::PgConnection;
 
 use crate::postgres::fixture::{bare, open};
 
-const LONG: Duration = Duration::from_secs(3600);
+const LONG: Duration = Duration::from_hours(1);
 
 fn write(lease: &Lease, jid: &str) -> Write {
     let write = Write::CreateAccount {
@@ -50,8 +51,7 @@ async fn holder_of_an_expired_lease_cannot_commit() {
         .expect("it ran out");
     assert_eq!(taken.epoch, lease.epoch + 1);
     let refused = sleeper.write(write(&lease, "juliet@example.com")).await;
-    assert!(
-        matches!(&refused, Err(StoreError::Conflict(why)) if why.contains("outbox")),
+    assert_matches!(&refused, Err(StoreError::Conflict(why)) if why.contains("outbox"),
         "{refused:?}"
     );
     assert_eq!(other.account(&bare("juliet@example.com")).await, Ok(None));
@@ -114,7 +114,7 @@ async fn free_lease_is_granted_to_one_requester() {
                     .lease(
                         Job::Retention,
                         &requester.to_string(),
-                        Duration::from_secs(60),
+                        Duration::from_mins(1),
                     )
                     .await
                     .expect("asks")

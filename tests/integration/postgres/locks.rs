@@ -43,9 +43,9 @@ async fn ten_years_of_archives_support_concurrent_readers() {
     let mut options = options(&url);
     options.connections = READERS;
     // Allow for a busy machine.
-    options.connect_timeout = Duration::from_secs(60);
-    options.statement_timeout = Duration::from_secs(60);
-    options.acquire_timeout = Duration::from_secs(60);
+    options.connect_timeout = Duration::from_mins(1);
+    options.statement_timeout = Duration::from_mins(1);
+    options.acquire_timeout = Duration::from_mins(1);
     let store = Arc::new(Postgres::open(options.clone()).await.expect("opens"));
     let mut readers = tokio::task::JoinSet::new();
     for reader in 0..READERS {

@@ -42,7 +42,7 @@ async fn when_it_is_read(server: &PostgresServer, sql: &str) {
 
 async fn make_months(store: &Postgres) -> Result<Vec<String>, meerkat_storage::StoreError> {
     let lease = store
-        .lease(Job::Partitions, "test", Duration::from_secs(60))
+        .lease(Job::Partitions, "test", Duration::from_mins(1))
         .await?
         .expect("it is free");
     store

@@ -1,6 +1,7 @@
 //! The database's only name moves while the old primary and the connections to it keep working
 //! (delivery: one-database).
 
+use std::assert_matches;
 use std::time::Duration;
 
 use futures_util::future::join_all;
@@ -60,16 +61,13 @@ async fn writes_in_progress_are_not_acknowledged_by_the_old_primary() {
     let (saved, created, leased, ()) = tokio::join!(
         Box::pin(split.save("in progress")),
         Box::pin(create(store, "juliet@example.com")),
-        store.lease(Job::Cold, "mover", Duration::from_secs(60)),
+        store.lease(Job::Cold, "mover", Duration::from_mins(1)),
         Box::pin(moving),
     );
     created.expect("creates");
     leased.expect("asks").expect("it is free");
     // A slow machine may not finish the lookup in time.
-    assert!(
-        matches!(saved, Ok(()) | Err(StoreError::InDoubt(_))),
-        "{saved:?}"
-    );
+    assert_matches!(saved, Ok(()) | Err(StoreError::InDoubt(_)), "{saved:?}");
     assert_eq!(count(&split.new, MESSAGES).await, i64::from(saved.is_ok()));
     for written in [
         "SELECT count(*) FROM account WHERE jid = 'juliet@example.com'",

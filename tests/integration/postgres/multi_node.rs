@@ -1,5 +1,6 @@
 //! Several servers on one database.
 
+use std::assert_matches;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -173,7 +174,7 @@ async fn concurrent_account_creation_succeeds_once() {
             (Ok(_), Err(refused)) | (Err(refused), Ok(_)) => refused,
             both => panic!("{both:?}"),
         };
-        assert!(matches!(refused, StoreError::Conflict(_)), "{refused:?}");
+        assert_matches!(refused, StoreError::Conflict(_), "{refused:?}");
     }
 }
 

@@ -1,6 +1,7 @@
 //! Partitions of messages and archives are created in advance, dropped when no domain retains them,
 //! and never block a save.
 
+use std::assert_matches;
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
@@ -54,7 +55,7 @@ pub async fn names(url: &str) -> Vec<String> {
 }
 
 pub async fn lease(store: &Postgres) -> Lease {
-    let time = Duration::from_secs(60);
+    let time = Duration::from_mins(1);
     store
         .lease(Job::Partitions, "test", time)
         .await
@@ -349,10 +350,7 @@ async fn partition_is_kept_while_any_of_its_messages_is_retained() {
     .await;
     store.release(&held).await.expect("releases");
     let refused = store.maintain_archives(&held, &both).await;
-    assert!(
-        matches!(refused, Err(StoreError::Conflict(_))),
-        "{refused:?}"
-    );
+    assert_matches!(refused, Err(StoreError::Conflict(_)), "{refused:?}");
     assert_eq!(archive(&store, romeo).await.len(), 40);
     // The current month is kept, even if a wrong clock puts it far in the past.
     let maintained = store

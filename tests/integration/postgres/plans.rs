@@ -115,7 +115,7 @@ impl Filled {
 /// Opens a store with a long timeout: these tests check plans, not durations.
 async fn open(url: &str, full_text: bool) -> Postgres {
     let mut options = options(url);
-    options.statement_timeout = Duration::from_secs(60);
+    options.statement_timeout = Duration::from_mins(1);
     options.full_text = full_text;
     Postgres::open(options).await.expect("opens")
 }

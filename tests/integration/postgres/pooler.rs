@@ -9,7 +9,7 @@ use meerkat_tests::wait_until;
 use crate::postgres::fixture::{create, open_with_short_timeouts, save, waiting};
 
 /// Allows for PgBouncer retrying an unreachable server only every 15 seconds.
-const TIMEOUT: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_mins(1);
 
 /// By default PgBouncer rejects the startup parameters that most drivers send. It also returns its
 /// own errors while the database restarts.

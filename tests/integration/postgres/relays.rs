@@ -1,5 +1,6 @@
 //! Several nodes that publish one outbox.
 
+use std::assert_matches;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
@@ -29,7 +30,7 @@ const LIMITS: OutboxLimits = OutboxLimits {
     max_bytes: 1 << 30,
     when_full: WhenFull::Wait,
 };
-const LONG: Duration = Duration::from_secs(60);
+const LONG: Duration = Duration::from_mins(1);
 const ACCOUNTS: u64 = 20;
 
 /// The events of all nodes in the order of their arrival, each with the node that sent it.
@@ -97,7 +98,7 @@ impl Broker {
         });
         let settings = EventSettings {
             limits: LIMITS,
-            max_age: Duration::from_secs(86_400),
+            max_age: Duration::from_hours(24),
             buffer_events: 1,
             push_body: false,
             leases,
@@ -196,7 +197,7 @@ async fn row_is_deleted_with_its_last_shard_and_account_events_wait_for_that() {
 
     store.release(&failing).await.expect("releases");
     let refused = confirm(&failing, 0b1000).await;
-    assert!(matches!(refused, Err(StoreError::Conflict(_))));
+    assert_matches!(refused, Err(StoreError::Conflict(_)));
     assert_eq!(due(Job::Outbox).await, [(1, 0b1000), (2, 0b1111)]);
     assert_eq!(confirm(&main, 0b1000).await, Ok(()));
     assert_eq!(store.outbox_size().await.map(|size| size.rows), Ok(1));

@@ -1,5 +1,6 @@
 //! A failover to a standby that lags behind (delivery: unique-identifiers, one-database).
 
+use std::assert_matches;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
@@ -82,7 +83,7 @@ async fn take_identifiers(
     };
     let room = store.claim_rooms(&[romeo]).await.expect("claims").remove(0);
     let lease = store
-        .lease(Job::Cold, name, Duration::from_secs(60))
+        .lease(Job::Cold, name, Duration::from_mins(1))
         .await
         .expect("asks")
         .expect("it is free");
@@ -200,10 +201,10 @@ async fn a_restarted_node_detects_the_rollback_and_skips_the_old_primary() {
         other => Err(other),
     })
     .await;
-    assert!(matches!(
+    assert_matches!(
         save(&store, &[romeo], "refused").await,
         Err(StoreError::Unavailable(_))
-    ));
+    );
 
     tools::accept(&options(&databases.primary.url("postgres")))
         .await

@@ -1,5 +1,6 @@
 //! Dead nodes, silent hosts and background jobs do not stall writes (delivery: no-stall).
 
+use std::assert_matches;
 use std::time::{Duration, Instant};
 
 use meerkat_storage::{OfflineQueue, Store, StoreError};
@@ -67,10 +68,7 @@ async fn a_silent_primary_fails_the_health_check_and_its_replacement_is_used_in_
     let romeo = pair.romeo;
     let pending = tokio::spawn(async move { save(&store, &[romeo], "pending").await });
     let health = pair.proxied.health().await;
-    assert!(
-        matches!(health, Err(StoreError::Unavailable(_))),
-        "{health:?}"
-    );
+    assert_matches!(health, Err(StoreError::Unavailable(_)), "{health:?}");
 
     pair.proxy.route(Route::To(PostgresServer::shared().port()));
     let replaced = Instant::now();
@@ -103,7 +101,7 @@ async fn acknowledgements_and_the_sweep_of_removed_accounts_do_not_starve_each_o
     let mut acknowledged_during_sweep = 0;
     while acknowledged_during_sweep < 5 {
         assert!(
-            started.elapsed() < Duration::from_secs(60),
+            started.elapsed() < Duration::from_mins(1),
             "the sweep does not start"
         );
         store.acknowledged(romeo, save(&store, &[romeo], "read").await.expect("saves"));

@@ -1,5 +1,6 @@
 //! The number of statements that frequent operations cost, as `pg_stat_statements` counts them.
 
+use std::assert_matches;
 use std::sync::Arc;
 
 use futures_util::future::join_all;
@@ -188,7 +189,7 @@ async fn concurrent_logouts_share_statements_and_each_gets_its_result() {
     };
     let mut results = join_all(logouts.into_iter().map(log_out)).await;
 
-    assert!(matches!(results.pop(), Some(Err(StoreError::Conflict(_)))));
+    assert_matches!(results.pop(), Some(Err(StoreError::Conflict(_))));
     assert!(
         results
             .iter()

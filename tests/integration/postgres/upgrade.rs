@@ -1,6 +1,7 @@
 //! Servers of two releases that use one database at the same time (docs/operate/upgrade.md), which
 //! only PostgreSQL allows.
 
+use std::assert_matches;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -128,10 +129,7 @@ async fn upgrade_cannot_be_finished_while_an_older_server_runs() {
         "{message}"
     );
     let message = tools::finish(&options(&url)).await;
-    assert!(
-        matches!(message, Err(StoreError::Conflict(_))),
-        "{message:?}"
-    );
+    assert_matches!(message, Err(StoreError::Conflict(_)), "{message:?}");
 
     older.abort();
     assert!(older.await.is_err_and(|error| error.is_cancelled()));
@@ -170,10 +168,7 @@ async fn read_only_user_can_query_the_schema_status() {
     assert!(after.schema_status().can_be_finished());
     // The user cannot run a server on the database.
     let refused = Postgres::open(reading).await.map(|_| ());
-    assert!(
-        matches!(refused, Err(StoreError::Unavailable(_))),
-        "{refused:?}"
-    );
+    assert_matches!(refused, Err(StoreError::Unavailable(_)), "{refused:?}");
     let SchemaStatus { version, .. } = store.schema().await.expect("reads");
     assert_eq!(version, 9);
 }

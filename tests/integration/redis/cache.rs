@@ -1,6 +1,7 @@
 //! The contract of the shared cache, tested on plain Redis, on Redis with TLS and a password, and
 //! on Redis Cluster.
 
+use std::assert_matches;
 use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -18,7 +19,7 @@ use meerkat_tests::services::redis::{Kind, RedisCluster, RedisServer};
 use meerkat_tests::speed;
 use meerkat_tests::wait_until;
 
-const LIFETIME: Duration = Duration::from_secs(60);
+const LIFETIME: Duration = Duration::from_mins(1);
 const EPOCH: Token = Token(1);
 
 fn open(url: &str, cluster: bool, authority: Option<&RedisServer>) -> Arc<Redis> {
@@ -164,7 +165,7 @@ async fn a_redis_cluster() {
         let lookup = redis
             .lookup(of, Token(9), &format!("account{number}"), None)
             .await;
-        assert!(matches!(lookup, Ok(Lookup::Absent(_))), "{lookup:?}");
+        assert_matches!(lookup, Ok(Lookup::Absent(_)), "{lookup:?}");
     }
     // The keys of a stopped server cannot be looked up.
     let keys = cluster.servers[1].query(&["KEYS", "meerkat:test:a:account*"]);
@@ -298,8 +299,7 @@ async fn changes(redis: &Redis, of: CacheIdentity) {
                 _ => {}
             }
         }
-        assert!(
-            matches!(lookup().await, Ok(Lookup::Absent(now)) if now != token),
+        assert_matches!(lookup().await, Ok(Lookup::Absent(now)) if now != token,
             "{moment}"
         );
     }
@@ -311,7 +311,7 @@ async fn changes(redis: &Redis, of: CacheIdentity) {
     end(2).await;
     let token = absent().await;
     put(token).await.expect("puts");
-    assert!(matches!(lookup().await, Ok(Lookup::Value(..))));
+    assert_matches!(lookup().await, Ok(Lookup::Value(..)));
     // An end without a begin, as for an account that was identified only during the commit.
     // Repeating it is harmless.
     end(3).await;
@@ -340,14 +340,13 @@ async fn lifetimes(redis: &Redis, of: CacheIdentity) {
         .expect("begins");
     tokio::time::sleep(2 * short).await;
     let lookup = redis.lookup(of, EPOCH, "nurse", Some(token)).await;
-    assert!(
-        matches!(lookup, Ok(Lookup::Absent(now)) if now != token),
+    assert_matches!(lookup, Ok(Lookup::Absent(now)) if now != token,
         "{lookup:?}"
     );
-    assert!(matches!(
+    assert_matches!(
         redis.lookup(of, EPOCH, "tybalt", None).await,
         Ok(Lookup::Absent(_))
-    ));
+    );
 }
 
 async fn failures(redis: &Redis) {
@@ -429,8 +428,9 @@ async fn paused_redis_is_skipped_in_time() {
     let started = Instant::now();
     for _ in 0..1_000 {
         let lookup = redis.lookup(of, EPOCH, "juliet", None).await;
-        assert!(
-            matches!(lookup, Err(CacheError::Timeout | CacheError::Unavailable)),
+        assert_matches!(
+            lookup,
+            Err(CacheError::Timeout | CacheError::Unavailable),
             "{lookup:?}"
         );
     }

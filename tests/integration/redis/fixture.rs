@@ -83,7 +83,7 @@ impl Fixture {
         for node in &self.nodes {
             let shared = node.router.accounts().shared().expect("there is one");
             wait_until!(
-                Duration::from_secs(60),
+                Duration::from_mins(1),
                 shared.is_used(),
                 "the cache is not used"
             );

@@ -96,7 +96,7 @@ async fn sentinels_have_their_own_password_and_the_newest_view_wins() {
     let sentinels = [old.sentinel(1, 0), new.sentinel(1, 3), old.sentinel(1, 0)];
     let right = options(&old, &sentinel_url(&sentinels));
     // On a busy machine a Sentinel may time out.
-    let end = Instant::now() + Duration::from_secs(60);
+    let end = Instant::now() + Duration::from_mins(1);
     loop {
         let found = examine(&right).await;
         let is_reported = |found: &Finding| {

@@ -1,5 +1,7 @@
 //! Accounts, their SCRAM credentials, bans and last logout, and shared secrets.
 
+use std::assert_matches;
+
 use meerkat_storage::{
     Account, AccountNumber, Secrets, SmallTableWrite, StoreError, Write, WriteResult,
 };
@@ -34,10 +36,7 @@ async fn duplicate_account_is_rejected(fixture: Fixture) {
     let WriteResult::Account(number) = fixture.done(write.clone()).await else {
         panic!("no account")
     };
-    assert!(matches!(
-        fixture.write(write).await,
-        Err(StoreError::Conflict(_))
-    ));
+    assert_matches!(fixture.write(write).await, Err(StoreError::Conflict(_)));
 
     let fixture = fixture.restarted().await;
     let expected = Account {
@@ -143,10 +142,10 @@ async fn credentials_are_swapped_only_if_the_password_is_unchanged(fixture: Fixt
             secrets: vec![other.clone()],
         })
         .await;
-    assert!(matches!(
+    assert_matches!(
         fixture.write(add(vec![both])).await,
         Err(StoreError::Conflict(_))
-    ));
+    );
     assert_eq!(fixture.store.secrets(&romeo).await, kept(other));
 }
 
@@ -331,8 +330,9 @@ async fn writes_for_a_missing_account_are_rejected(fixture: Fixture) {
         },
     ] {
         let refused = fixture.write(write.clone()).await;
-        assert!(
-            matches!(refused, Err(StoreError::Conflict(_))),
+        assert_matches!(
+            refused,
+            Err(StoreError::Conflict(_)),
             "{write:?}: {refused:?}"
         );
     }

@@ -1,5 +1,7 @@
 //! Database records of uploaded files.
 
+use std::assert_matches;
+
 use meerkat_storage::{
     AccountNumber, FileQuota, StoreError, UploadedFile, Usage, Write, WriteResult,
 };
@@ -97,11 +99,9 @@ async fn file_is_granted_stored_and_removed(fixture: Fixture) {
         })
     );
     for name in ["a", "c"] {
-        assert!(
-            matches!(
-                fixture.write(store(name)).await,
-                Err(StoreError::Conflict(_))
-            ),
+        assert_matches!(
+            fixture.write(store(name)).await,
+            Err(StoreError::Conflict(_)),
             "{name}"
         );
     }
@@ -132,17 +132,17 @@ async fn quota_counts_grants_within_its_window(fixture: Fixture) {
     };
     fixture.done(grant("old", romeo, 99, 999)).await;
     fixture.done(grant("a", romeo, 60, 1_000)).await;
-    assert!(matches!(
+    assert_matches!(
         fixture.write(grant("b", romeo, 41, 1_500)).await,
         Err(StoreError::Full(_))
-    ));
+    );
     assert_eq!(fixture.store.file("b").await, Ok(None));
     fixture.done(grant("b", romeo, 40, 1_500)).await;
     fixture.done(grant("c", romeo, 0, 1_600)).await;
-    assert!(matches!(
+    assert_matches!(
         fixture.write(grant("d", romeo, 0, 1_700)).await,
         Err(StoreError::Full(_))
-    ));
+    );
     fixture.done(grant("d", juliet, 100, 1_700)).await;
     let granted = fixture.store.files_granted(romeo, 1_000, 10).await;
     assert_eq!(granted, Ok(vec![(1_000, 60), (1_500, 40), (1_600, 0)]));
@@ -151,10 +151,10 @@ async fn quota_counts_grants_within_its_window(fixture: Fixture) {
         Ok(vec![(1_000, 60)])
     );
     let unknown = AccountNumber(999);
-    assert!(matches!(
+    assert_matches!(
         fixture.write(grant("e", unknown, 1, 1_700)).await,
         Err(StoreError::Conflict(_))
-    ));
+    );
 }
 
 async fn expired_files_and_unused_slots_are_due_for_removal(fixture: Fixture) {
@@ -233,8 +233,8 @@ async fn files_of_a_deleted_account_are_due_for_removal(fixture: Fixture) {
             .map(|file| file.and_then(|file| file.owner)),
         Ok(None)
     );
-    assert!(matches!(
+    assert_matches!(
         fixture.write(store("b")).await,
         Err(StoreError::Conflict(_))
-    ));
+    );
 }

@@ -24,7 +24,7 @@ use xmpp_core::BareJid;
 use xmpp_core::sasl::{ScramHash, ScramSecret};
 
 /// Timeout that is long enough for a busy database.
-const TIMEOUT: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_mins(1);
 
 pub struct Fixture {
     pub store: Arc<dyn Store>,

@@ -1,5 +1,7 @@
 //! Key-value items, per account and shared.
 
+use std::assert_matches;
+
 use bytes::Bytes;
 use meerkat_storage::refusal::KEY_BYTES;
 use meerkat_storage::{AccountNumber, SmallTableWrite, StoreError, Write, WriteResult};
@@ -124,14 +126,14 @@ async fn a_collection_is_bounded_in_bytes(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
     fixture.done(set(romeo, "k1", b"12345678", 20)).await;
     fixture.done(set(romeo, "k2", b"12345678", 20)).await;
-    assert!(matches!(
+    assert_matches!(
         fixture.write(set(romeo, "k3", b"", 20)).await,
         Err(StoreError::Full(_))
-    ));
-    assert!(matches!(
+    );
+    assert_matches!(
         fixture.write(set(romeo, "k2", b"123456789", 20)).await,
         Err(StoreError::Full(_))
-    ));
+    );
     // Replacing a value with one of the same size stays within the limit.
     fixture.done(set(romeo, "k2", b"abcdefgh", 20)).await;
     assert_eq!(
@@ -155,12 +157,7 @@ fn random(length: usize) -> String {
 /// An oversized key is a permanent error, not an outage that a client should retry.
 async fn oversized_keys_are_rejected(fixture: Fixture) {
     let romeo = fixture.create("romeo@example.com").await;
-    let refused = |written| {
-        assert!(
-            matches!(written, Err(StoreError::Conflict(_))),
-            "{written:?}"
-        )
-    };
+    let refused = |written| assert_matches!(written, Err(StoreError::Conflict(_)), "{written:?}");
     for (length, is_taken) in [
         (KEY_BYTES, true),
         (KEY_BYTES + 1, false),
@@ -262,12 +259,7 @@ async fn shared_value_supports_compare_and_swap(fixture: Fixture) {
             value: Bytes::from(value),
         })
     };
-    let refused = |written| {
-        assert!(
-            matches!(written, Err(StoreError::Conflict(_))),
-            "{written:?}"
-        )
-    };
+    let refused = |written| assert_matches!(written, Err(StoreError::Conflict(_)), "{written:?}");
     refused(swap(Some("one"), "two").await);
     assert_eq!(swap(None, "one").await, Ok(WriteResult::Done));
     refused(swap(None, "two").await);
@@ -317,10 +309,10 @@ async fn values_are_deleted_with_their_account(fixture: Fixture) {
         );
         assert_eq!(fixture.store.last_logout(owner).await, Ok(None));
     }
-    assert!(matches!(
+    assert_matches!(
         fixture.write(set(romeo, "prefs", b"", 1000)).await,
         Err(StoreError::Conflict(_))
-    ));
+    );
 }
 
 async fn value_supports_compare_and_swap(fixture: Fixture) {
@@ -338,11 +330,9 @@ async fn value_supports_compare_and_swap(fixture: Fixture) {
             fixture.write(swap(before, after)),
             fixture.write(swap(before, after))
         );
-        assert!(
-            matches!(
-                both,
-                (Ok(_), Err(StoreError::Conflict(_))) | (Err(StoreError::Conflict(_)), Ok(_))
-            ),
+        assert_matches!(
+            both,
+            (Ok(_), Err(StoreError::Conflict(_))) | (Err(StoreError::Conflict(_)), Ok(_)),
             "{both:?}"
         );
         assert_eq!(

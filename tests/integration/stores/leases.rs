@@ -1,5 +1,6 @@
 //! Job leases have one holder at a time, and writes under a lost lease are rejected.
 
+use std::assert_matches;
 use std::time::Duration;
 
 use meerkat_storage::{Job, Lease, StoreError, Write, WriteResult};
@@ -13,7 +14,7 @@ crate::on_every_store![
     each_job_has_a_lease_of_its_own,
 ];
 
-const LONG: Duration = Duration::from_secs(3600);
+const LONG: Duration = Duration::from_hours(1);
 /// The shortest lease, which has expired by the time it is returned.
 const NO_TIME: Duration = Duration::ZERO;
 
@@ -81,7 +82,7 @@ async fn writes_under_a_lost_lease_are_rejected(fixture: Fixture) {
             write: write("romeo@example.com"),
         })
         .await;
-    assert!(matches!(done, WriteResult::Account(_)));
+    assert_matches!(done, WriteResult::Account(_));
     fixture.store.release(&first).await.expect("releases");
     for taken in [false, true] {
         if taken {
@@ -92,8 +93,7 @@ async fn writes_under_a_lost_lease_are_rejected(fixture: Fixture) {
             write: write("juliet@example.com"),
         };
         let refused = fixture.write(late).await;
-        assert!(
-            matches!(&refused, Err(StoreError::Conflict(why)) if why.contains("retention")),
+        assert_matches!(&refused, Err(StoreError::Conflict(why)) if why.contains("retention"),
             "{refused:?}"
         );
         assert_eq!(
@@ -111,10 +111,7 @@ async fn writes_under_a_lost_lease_are_rejected(fixture: Fixture) {
             write: write("juliet@example.com"),
         })
         .await;
-    assert!(
-        matches!(refused, Err(StoreError::Conflict(_))),
-        "{refused:?}"
-    );
+    assert_matches!(refused, Err(StoreError::Conflict(_)), "{refused:?}");
 }
 
 async fn each_job_has_a_lease_of_its_own(fixture: Fixture) {

@@ -1,6 +1,8 @@
 //! Messages are saved in order, queued until acknowledged, and deleted with their last owner
 //! (delivery: waits-until-acknowledged).
 
+use std::assert_matches;
+
 use meerkat_storage::{AccountNumber, MessageId, Role, StoreError};
 
 use crate::stores::fixture::{Fixture, bare, draft};
@@ -280,11 +282,7 @@ async fn oversized_message_is_rejected(fixture: Fixture) {
         .store
         .save(vec![draft([(romeo, Role::QUEUED)], "x"), huge])
         .await;
-    assert!(
-        matches!(refused, Err(StoreError::Full(_))),
-        "{:?}",
-        refused.map(|ids| ids.len())
-    );
+    assert_matches!(refused.map(|ids| ids.len()), Err(StoreError::Full(_)));
     assert_eq!(fixture.bodies(romeo).await, [""; 0]);
     let large = "x".repeat(1 << 20);
     fixture.queue(romeo, &large).await;
@@ -297,16 +295,13 @@ async fn store_is_healthy_until_closed(fixture: Fixture) {
     fixture.store.close().await;
     let romeo = bare("romeo@example.com");
     let saved = fixture.store.save(vec![]).await;
-    assert!(
-        matches!(saved, Err(StoreError::Unavailable(_))),
-        "{saved:?}"
-    );
-    assert!(matches!(
+    assert_matches!(saved, Err(StoreError::Unavailable(_)), "{saved:?}");
+    assert_matches!(
         fixture.store.account(&romeo).await,
         Err(StoreError::Unavailable(_))
-    ));
-    assert!(matches!(
+    );
+    assert_matches!(
         fixture.store.health().await,
         Err(StoreError::Unavailable(_))
-    ));
+    );
 }

@@ -1,6 +1,8 @@
 //! The outbox. A durable event is written in the same commit as its cause, and deleted once the
 //! event stream has confirmed it.
 
+use std::assert_matches;
+
 use meerkat_storage::outbox::{AccountChange, OutboxEvent, OutboxLimits, WhenFull};
 use meerkat_storage::{
     MessageId, OutboxDeletion, OutboxPosition, OutboxRow, OutboxSize, Role, StoreError, Write,
@@ -226,10 +228,7 @@ async fn rejected_writes_produce_no_events(fixture: Fixture) {
             jid: bare("nobody@example.com"),
         },
     ] {
-        assert!(matches!(
-            fixture.write(write).await,
-            Err(StoreError::Conflict(_))
-        ));
+        assert_matches!(fixture.write(write).await, Err(StoreError::Conflict(_)));
     }
     assert_eq!(
         published(&fixture).await.1,
@@ -394,8 +393,7 @@ async fn full_outbox_rejects_messages_under_the_wait_policy(fixture: Fixture) {
         .store
         .save(vec![draft([(romeo, Role::QUEUED)], "no")])
         .await;
-    assert!(
-        matches!(&refused, Err(StoreError::OutOfSpace(space)) if space.to_string().contains("outbox.max_bytes")),
+    assert_matches!(&refused, Err(StoreError::OutOfSpace(space)) if space.to_string().contains("outbox.max_bytes"),
         "{refused:?}"
     );
     // Other writes still succeed: an operator must be able to ban an account.
@@ -539,7 +537,7 @@ async fn no_row_appears_below_a_settled_position(fixture: Fixture) {
         }
     };
     let both = async { tokio::join!(writing, reading) };
-    let finished = tokio::time::timeout(std::time::Duration::from_secs(60), both).await;
+    let finished = tokio::time::timeout(std::time::Duration::from_mins(1), both).await;
     assert!(finished.is_ok(), "the cursor has passed over a row");
 }
 

@@ -1,5 +1,7 @@
 //! PubSub. Every store behaves like the memory store and never reuses a sequence number.
 
+use std::assert_matches;
+
 use futures_util::future::join_all;
 use meerkat_storage::pubsub::*;
 use meerkat_storage::routing::SettingItem;
@@ -254,7 +256,7 @@ async fn concurrent_publishers_get_distinct_sequence_numbers(fixture: Fixture) {
     .await
     .expect("deletes");
     fixture.done(create).await;
-    assert!(matches!(publish(0).await, Err(StoreError::Conflict(_))));
+    assert_matches!(publish(0).await, Err(StoreError::Conflict(_)));
     assert!(
         node(&fixture.restarted().await, "feed")
             .await

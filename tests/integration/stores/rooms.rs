@@ -1,6 +1,8 @@
 //! MUC rooms: their items, their archives, and the fencing that rejects writes from a former owner
 //! node.
 
+use std::assert_matches;
+
 use bytes::Bytes;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::rooms::{AFFILIATION, LISTING, ROOM};
@@ -59,7 +61,7 @@ async fn claim_returns_the_stored_room(fixture: Fixture) {
             items: vec![],
         }))
         .await;
-    assert!(matches!(again, Err(StoreError::Conflict(_))), "{again:?}");
+    assert_matches!(again, Err(StoreError::Conflict(_)), "{again:?}");
     let items = vec![
         ItemChange::new(AFFILIATION, "tybalt@example.com", None),
         item(AFFILIATION, ROMEO),
@@ -263,8 +265,9 @@ async fn stale_fence_is_rejected(fixture: Fixture) {
     let save = |fence| store.save_for_room(fence, vec![message(fence, "words")]);
     let other = create(&fixture, "b@rooms.example", item(LISTING, "")).await;
     let saved = tokio::join!(save(other), save(old), save(other));
-    assert!(
-        matches!(saved, (Ok(_), Err(StoreError::Conflict(_)), Ok(_))),
+    assert_matches!(
+        saved,
+        (Ok(_), Err(StoreError::Conflict(_)), Ok(_)),
         "{saved:?}"
     );
     for write in [
@@ -277,10 +280,10 @@ async fn stale_fence_is_rejected(fixture: Fixture) {
             jid: bare(ROOM_JID),
         },
     ] {
-        assert!(matches!(
+        assert_matches!(
             fixture.write(Write::Room(write)).await,
             Err(StoreError::Conflict(_))
-        ));
+        );
     }
     new_owner
         .save_for_room(new, vec![message(new, "words")])

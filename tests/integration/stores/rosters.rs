@@ -1,5 +1,7 @@
 //! Roster items, versions and removals (RFC 6121 section 2).
 
+use std::assert_matches;
+
 use bytes::Bytes;
 use meerkat_storage::roster::REMEMBERED_REMOVALS;
 use meerkat_storage::roster_batch::{RosterBatch, RosterEdits};
@@ -103,16 +105,16 @@ async fn a_roster_is_bounded(fixture: Fixture) {
     };
     fixture.done(set("a@example.com")).await;
     fixture.done(set("b@example.com")).await;
-    assert!(matches!(
+    assert_matches!(
         fixture.write(set("c@example.com")).await,
         Err(StoreError::Full(_))
-    ));
+    );
     let put = Write::PutRosterItem {
         owner,
         item: RosterItem::new(bare("c@example.com")),
         limit: 2,
     };
-    assert!(matches!(fixture.write(put).await, Err(StoreError::Full(_))));
+    assert_matches!(fixture.write(put).await, Err(StoreError::Full(_)));
     fixture.done(set("b@example.com")).await;
     assert_eq!(
         fixture
@@ -222,7 +224,7 @@ async fn an_unknown_item_cannot_be_removed(fixture: Fixture) {
     let refused = fixture
         .write(remove("romeo@example.com", "a@example.com"))
         .await;
-    assert!(matches!(refused, Err(StoreError::Conflict(_))));
+    assert_matches!(refused, Err(StoreError::Conflict(_)));
     assert_eq!(
         fixture
             .store
@@ -379,9 +381,6 @@ async fn a_batch_for_a_removed_account_fails(fixture: Fixture) {
         let jid = bare("romeo@example.com");
         let batch = RosterBatch { owner, jid, edits };
         let written = fixture.store.write_roster_batch(batch).await;
-        assert!(
-            matches!(written, Err(StoreError::Conflict(_))),
-            "{written:?}"
-        );
+        assert_matches!(written, Err(StoreError::Conflict(_)), "{written:?}");
     }
 }

@@ -1,5 +1,7 @@
 //! The small tables: block lists and idempotency keys.
 
+use std::assert_matches;
+
 use meerkat_storage::idempotency::{KeyHash, NewKey, remove_expired};
 use meerkat_storage::{Role, SaveCondition, SmallTableWrite, StoreError, Write, WriteResult};
 
@@ -74,10 +76,10 @@ async fn a_block_list_is_bounded(fixture: Fixture) {
     };
     fixture.done(block(&["a.example", "b.example"])).await;
     fixture.done(block(&["a.example"])).await;
-    assert!(matches!(
+    assert_matches!(
         fixture.write(block(&["a.example", "c.example"])).await,
         Err(StoreError::Full(_))
-    ));
+    );
     assert_eq!(
         fixture.store.small_tables().blocked(romeo).await,
         Ok(jids(&["a.example", "b.example"]))
@@ -118,8 +120,8 @@ async fn a_save_stores_its_messages_and_keys_or_nothing(fixture: Fixture) {
         save("repeated", &[3, 3]),
         save("other", &[4])
     );
-    assert!(matches!(retry, Err(StoreError::KeysUsed(used)) if used.contains(&KeyHash(1))));
-    assert!(matches!(repeated, Err(StoreError::KeysUsed(used)) if used.contains(&KeyHash(3))));
+    assert_matches!(retry, Err(StoreError::KeysUsed(used)) if used.contains(&KeyHash(1)));
+    assert_matches!(repeated, Err(StoreError::KeysUsed(used)) if used.contains(&KeyHash(3)));
     let fixture = fixture.restarted().await;
     assert_eq!(fixture.bodies(owner).await, ["first", "other"]);
     assert_eq!(other, Ok(Some(vec![fixture.waiting(owner).await[1].id])));

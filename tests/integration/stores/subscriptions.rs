@@ -1,5 +1,7 @@
 //! Storage of presence subscriptions. The state tables are tested in the module that defines them.
 
+use std::assert_matches;
+
 use bytes::Bytes;
 use meerkat_storage::subscription::{Effect, SubscriptionType};
 use meerkat_storage::{
@@ -262,7 +264,7 @@ async fn requests_are_bounded_apart_from_the_roster(fixture: Fixture) {
             "nurse@example.com",
         ))
         .await;
-    assert!(matches!(refused, Err(StoreError::Full(_))));
+    assert_matches!(refused, Err(StoreError::Full(_)));
     let roster = fixture.store.roster(juliet).await.expect("reads");
     assert_eq!(roster.items.iter().filter(|item| item.listed).count(), 3);
 }
@@ -271,16 +273,15 @@ async fn remote_subscription_updates_only_the_local_side(fixture: Fixture) {
     let romeo = fixture.create(ROMEO).await;
     let remote = "juliet@example.net";
     let subscribed = effects(&fixture, send(ROMEO, SubscriptionType::Subscribe, remote)).await;
-    assert!(
-        matches!(
-            subscribed[..],
-            [Effect::Push { .. }, Effect::Deliver { .. }]
-        ),
+    assert_matches!(
+        subscribed[..],
+        [Effect::Push { .. }, Effect::Deliver { .. }],
         "{subscribed:?}"
     );
     let granted = effects(&fixture, send(remote, SubscriptionType::Subscribed, ROMEO)).await;
-    assert!(
-        matches!(granted[..], [Effect::Deliver { .. }, Effect::Push { .. }]),
+    assert_matches!(
+        granted[..],
+        [Effect::Deliver { .. }, Effect::Push { .. }],
         "{granted:?}"
     );
     assert_eq!(
@@ -349,10 +350,7 @@ async fn subscription_stanzas_of_missing_accounts_are_ignored(fixture: Fixture) 
         send(ROMEO, SubscriptionType::Subscribe, "nobody@example.com"),
     )
     .await;
-    assert!(
-        matches!(subscribed[..], [Effect::Push { .. }]),
-        "{subscribed:?}"
-    );
+    assert_matches!(subscribed[..], [Effect::Push { .. }], "{subscribed:?}");
     assert_eq!(
         effects(
             &fixture,

@@ -9,7 +9,7 @@ use crate::stores::fixture::{Fixture, bare};
 
 /// The newest schema version that the first release supports.
 const RELEASED: u32 = 9;
-const DAY: Duration = Duration::from_secs(24 * 60 * 60);
+const DAY: Duration = Duration::from_hours(24);
 
 crate::on_every_store![new_store_has_a_finished_schema];
 

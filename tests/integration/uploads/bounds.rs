@@ -1,3 +1,4 @@
+use std::assert_matches;
 use std::time::Duration;
 
 use meerkat_config::Limit;
@@ -43,8 +44,9 @@ async fn connections_are_limited() {
     let mut third = TcpStream::connect(fixture.plain)
         .await
         .expect("a connection");
-    assert!(
-        matches!(third.read(&mut [0]).await, Ok(0) | Err(_)),
+    assert_matches!(
+        third.read(&mut [0]).await,
+        Ok(0) | Err(_),
         "the connection is closed without a response"
     );
     drop(held.pop());

@@ -1,5 +1,6 @@
 //! S3 that is unavailable, slow or misconfigured.
 
+use std::assert_matches;
 use std::time::{Duration, Instant, SystemTime};
 
 use meerkat_backends::s3::{self, Options};
@@ -34,7 +35,7 @@ async fn a_wrong_setting_is_named_in_time() {
     let bucket = server.bucket();
     let right = server.settings(&bucket);
     let closed_port = format!("http://127.0.0.1:{}", free_port());
-    let ahead: fn() -> SystemTime = || SystemTime::now() + Duration::from_secs(7_200);
+    let ahead: fn() -> SystemTime = || SystemTime::now() + Duration::from_hours(2);
     let is_right: fn() -> SystemTime = SystemTime::now;
     for (settings, clock, words) in [
         (
@@ -166,8 +167,9 @@ async fn requests_to_a_dead_or_unresponsive_s3_fail_in_time() {
             .uploads
             .grant(fixture.owner, "localhost", request())
             .await;
-        assert!(
-            matches!(refused, Err(SlotError::Store(StoreError::Unavailable(_)))),
+        assert_matches!(
+            refused,
+            Err(SlotError::Store(StoreError::Unavailable(_))),
             "{fail}: {refused:?}"
         );
         assert_eq!(fixture.get(&stored, &[]).await.status, 503, "{fail}");
@@ -180,7 +182,7 @@ async fn requests_to_a_dead_or_unresponsive_s3_fail_in_time() {
         server.control(back);
         let started = Instant::now();
         wait_until!(
-            Duration::from_secs(60),
+            Duration::from_mins(1),
             fixture
                 .node
                 .uploads
@@ -247,7 +249,7 @@ async fn s3_failure_during_an_upload_leaves_no_object() {
                 }
             }
         });
-        let answer = tokio::time::timeout(Duration::from_secs(60), upload)
+        let answer = tokio::time::timeout(Duration::from_mins(1), upload)
             .await
             .expect("in time")
             .expect("no panic");

@@ -12,6 +12,7 @@
 //!
 //! With the default of one million messages, the heavy account has 20,000.
 
+use std::assert_matches;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
@@ -115,10 +116,7 @@ async fn accounts(store: &dyn Store) {
             time: 0,
             roster_epoch,
         };
-        assert!(matches!(
-            store.write(write).await,
-            Ok(WriteResult::Account(_))
-        ));
+        assert_matches!(store.write(write).await, Ok(WriteResult::Account(_)));
     }
 }
 
@@ -145,7 +143,7 @@ async fn fill(
                 .await
                 .expect("failed to advance the ID sequence");
             let lease = store
-                .lease(Job::Partitions, "measuring", Duration::from_secs(60))
+                .lease(Job::Partitions, "measuring", Duration::from_mins(1))
                 .await
                 .expect("failed to request the lease");
             let maintained = store

@@ -5,6 +5,7 @@
 //! cargo run --release -p meerkat-tests --example cold_cost [MESSAGES]
 //! ```
 
+use std::assert_matches;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -46,10 +47,7 @@ async fn main() {
             time: 0,
             roster_epoch,
         };
-        assert!(matches!(
-            store.write(write).await,
-            Ok(WriteResult::Account(_))
-        ));
+        assert_matches!(store.write(write).await, Ok(WriteResult::Account(_)));
     }
     let mut stanzas = 0;
     for first in (0..messages).step_by(BATCH as usize) {

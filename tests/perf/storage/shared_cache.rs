@@ -193,7 +193,7 @@ async fn shared(store: Arc<dyn Store>, contacts: u64, reads: u64) {
         prefix: "meerkat:cost:".to_owned(),
         watch: Arc::new(Metrics::default()),
     });
-    let lifetime = Duration::from_secs(3_600);
+    let lifetime = Duration::from_hours(1);
     let open = || {
         SharedAccounts::new(
             store.clone(),

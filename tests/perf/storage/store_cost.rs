@@ -5,6 +5,7 @@
 //! cargo run --release -p meerkat-tests --example store_cost [MESSAGES [FOLDER]]
 //! ```
 
+use std::assert_matches;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -146,10 +147,7 @@ async fn open(folder: &TempDir) -> Arc<Sqlite> {
                 time: 0,
                 roster_epoch,
             };
-            assert!(matches!(
-                store.write(write).await,
-                Ok(WriteResult::Account(_))
-            ));
+            assert_matches!(store.write(write).await, Ok(WriteResult::Account(_)));
         });
     }
     accounts.join_all().await;

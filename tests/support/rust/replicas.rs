@@ -24,7 +24,7 @@ use crate::wait_until;
 pub const IDENTITY: &str = "00aa";
 const LOG_KEEP_BYTES: u64 = 256 * 1024 * 1024;
 /// Timeout that is long enough for a busy machine.
-const TIMEOUT: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_mins(1);
 
 /// A cluster whose files and Raft logs survive restarts.
 pub struct Replicas {

@@ -30,7 +30,7 @@ impl Writers {
         let mut options = Options::new(&server.url("postgres")).expect("invalid URL");
         options.connections = 1;
         // All stores connect at once.
-        options.connect_timeout = Duration::from_secs(60);
+        options.connect_timeout = Duration::from_mins(1);
         let opening: JoinSet<_> = (0..count).map(|node| open(options.clone(), node)).collect();
         let nodes = opening.join_all().await;
         Writers { server, nodes }

@@ -248,6 +248,8 @@ pub fn elements(text: &str) -> Result<Vec<Node>, String> {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
 
     #[test]
@@ -276,7 +278,7 @@ mod tests {
     fn malformed_xml_is_rejected() {
         let mut reader = StreamReader::default();
         reader.feed(b"<a><b></a>");
-        assert!(matches!(reader.poll(), Ok(Some(Received::Header(_)))));
+        assert_matches!(reader.poll(), Ok(Some(Received::Header(_))));
         assert!(reader.poll().is_err());
     }
 }

@@ -1,3 +1,5 @@
+use std::assert_matches;
+
 use super::dialback::{Dialback, Secret, Verdict, unsolicited};
 use super::incoming::{self, Host, Incoming};
 use super::outgoing::{self, Failure, Outgoing, Purpose};
@@ -174,10 +176,10 @@ fn dialback_response_must_match_the_request() {
         )
         .0
     };
-    assert!(matches!(
+    assert_matches!(
         verify("verify from='capulet.lit' id='7'"),
         Ok(outgoing::Step::Done(_))
-    ));
+    );
     for other in [
         "verify from='capulet.lit' id='8'",
         "verify from='verona.lit' id='7'",

@@ -18,7 +18,7 @@ use crate::body::json_response;
 /// The size of a chunk. An error within the first chunk still determines the status.
 const CHUNK_BYTES: usize = 64 << 10;
 /// Timeout for a client that does not read the response.
-const WRITE_TIMEOUT: Duration = Duration::from_secs(60);
+const WRITE_TIMEOUT: Duration = Duration::from_mins(1);
 
 /// Builds the response `{"items":[...],"next":...}`, or that of a single result.
 pub(super) struct ListWriter {

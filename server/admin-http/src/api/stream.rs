@@ -24,7 +24,7 @@ const KEEPALIVE_INTERVAL: Duration = Duration::from_secs(15);
 /// How often the caller's credentials are checked again.
 const RECHECK_INTERVAL: Duration = Duration::from_secs(5);
 /// Timeout for a client that does not read the response.
-const WRITE_TIMEOUT: Duration = Duration::from_secs(60);
+const WRITE_TIMEOUT: Duration = Duration::from_mins(1);
 
 pub(super) async fn run(
     site: &AdminSite,

@@ -32,9 +32,9 @@ use crate::auth::AuthFailure;
 /// The interval at which the credentials are checked again and a keep-alive comment is sent.
 const CHECK_INTERVAL: Duration = Duration::from_secs(5);
 /// A stream without events is closed after this time, as in MongooseIM.
-const IDLE_TIMEOUT: Duration = Duration::from_secs(60 * 60);
+const IDLE_TIMEOUT: Duration = Duration::from_hours(1);
 /// Timeout for a client that does not read the stream.
-const WRITE_TIMEOUT: Duration = Duration::from_secs(60);
+const WRITE_TIMEOUT: Duration = Duration::from_mins(1);
 const KEEP_ALIVE: &[u8] = b":\n\n";
 
 type Answer = Result<Response, RequestError>;

@@ -20,10 +20,10 @@ use crate::{
 };
 
 /// Timeout for receiving the next complete request.
-const REQUEST_TIMEOUT: Duration = Duration::from_secs(60);
+const REQUEST_TIMEOUT: Duration = Duration::from_mins(1);
 /// Timeout for a client that reads none of the response. It is long because an operator may be
 /// paging through a list.
-const WRITE_TIMEOUT: Duration = Duration::from_secs(600);
+const WRITE_TIMEOUT: Duration = Duration::from_mins(10);
 /// Lines are buffered up to this size before they are written.
 const BUFFER_BYTES: usize = 16 * 1024;
 

@@ -26,10 +26,10 @@ pub use sources::{ChainError, Source, region_of_environment};
 
 /// Temporary credentials are refreshed this long before they expire, or at half of their lifetime
 /// if that is later.
-const REFRESH_BEFORE: Duration = Duration::from_secs(15 * 60);
+const REFRESH_BEFORE: Duration = Duration::from_mins(15);
 /// Credentials without an expiry are read again, because other programs rotate the keys in
 /// profiles.
-const RELOAD_AFTER: Duration = Duration::from_secs(5 * 60);
+const RELOAD_AFTER: Duration = Duration::from_mins(5);
 /// The shortest time between two loads.
 const RETRY_AFTER: Duration = Duration::from_secs(1);
 /// The retry interval after a failure while the cached credentials are still valid.

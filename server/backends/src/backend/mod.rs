@@ -203,6 +203,7 @@ fn unsupported<T>(why: &'static str) -> StoreFut<'static, T> {
 
 #[cfg(test)]
 mod tests {
+
     use meerkat_storage::NoopObserver;
 
     use super::*;

@@ -18,7 +18,7 @@ use super::token::{TOKEN_LIMIT, Token};
 use crate::aws::{self, Chain, ChainError, LoadedCredentials};
 
 const SERVICE: &str = "kafka-cluster";
-const LIFETIME: Duration = Duration::from_secs(900);
+const LIFETIME: Duration = Duration::from_mins(15);
 
 /// The reason why no token could be signed.
 #[derive(Debug, thiserror::Error)]

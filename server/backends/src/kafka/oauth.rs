@@ -14,10 +14,10 @@ use super::token::{TOKEN_LIMIT, Token, TokenError, is_token, jwt_expiry};
 
 const RESPONSE_MAX_BYTES: usize = 64 << 10;
 /// The assumed lifetime of a token that states none.
-const DEFAULT_LIFETIME: Duration = Duration::from_secs(300);
+const DEFAULT_LIFETIME: Duration = Duration::from_mins(5);
 /// A token that the brokers no longer accept, as after a key rotation, is replaced within this
 /// time.
-const MAX_LIFETIME: Duration = Duration::from_secs(3600);
+const MAX_LIFETIME: Duration = Duration::from_hours(1);
 const ERROR_CODE_MAX_BYTES: usize = 64;
 
 /// The reason why the token endpoint supplied no token.

@@ -22,7 +22,7 @@ use super::oauth::{Endpoint, EndpointError};
 pub const TOKEN_LIMIT: Duration = Duration::from_secs(4);
 /// A token file is read again within this time, because it may be replaced long before its token
 /// expires.
-const FILE_LIFETIME: Duration = Duration::from_secs(60);
+const FILE_LIFETIME: Duration = Duration::from_mins(1);
 const FILE_MAX_BYTES: u64 = 64 << 10;
 /// The time for which a failure is cached. Both producers request tokens at the same time and share
 /// the result.

@@ -40,7 +40,7 @@ impl Postgres {
         options.state_file = None;
         // No client is waiting, and the importer keeps the database busy.
         options.acquire_timeout = import::TRANSACTION_TIMEOUT;
-        options.statement_timeout = options.statement_timeout.max(Duration::from_secs(60));
+        options.statement_timeout = options.statement_timeout.max(Duration::from_mins(1));
         Box::pin(async move { open_target(options).await.map_err(OpenError::error) })
     }
 }

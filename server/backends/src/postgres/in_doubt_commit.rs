@@ -21,7 +21,7 @@ use super::primary::{Backend, Primary};
 const DOUBT: Duration = Duration::from_secs(5);
 const SHORTEST_LOOKUP: Duration = Duration::from_secs(2);
 /// An in-doubt commit is looked up for at most this long.
-pub const LOOKUP_LIMIT: Duration = Duration::from_secs(24 * 60 * 60);
+pub const LOOKUP_LIMIT: Duration = Duration::from_hours(24);
 const RETRY_EVERY: Duration = Duration::from_millis(100);
 
 pub struct Settled {

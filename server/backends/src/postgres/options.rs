@@ -83,7 +83,7 @@ impl Options {
             acquire_timeout: Duration::from_secs(5),
             connect_timeout: Duration::from_secs(5),
             statement_timeout: Duration::from_secs(10),
-            ping_after_idle: Duration::from_secs(60),
+            ping_after_idle: Duration::from_mins(1),
             max_queued_writes: 16_384,
             max_queued_bytes: 64 << 20,
             partition_bytes: 256 << 30,

@@ -20,7 +20,7 @@ use super::pool::Pool;
 const PARTITIONS_PER_SPAN: usize = 8;
 /// The lifetime of the cached partition bounds. Other nodes create and drop partitions, but stale
 /// bounds affect only how many are opened, never the results.
-const CACHE_LIFETIME: Duration = Duration::from_secs(60 * 60);
+const CACHE_LIFETIME: Duration = Duration::from_hours(1);
 
 #[derive(Default)]
 pub struct Spans(Mutex<Option<CachedBounds>>);

@@ -19,7 +19,7 @@ const BOUNDS: NonZeroUsize = NonZeroUsize::new(256).unwrap();
 /// Times are rounded down to a multiple of this.
 const STEP: Millis = 60_000;
 /// The bound of a future time stays correct, but falls behind as messages are saved.
-const LIFETIME: Duration = Duration::from_secs(60);
+const LIFETIME: Duration = Duration::from_mins(1);
 
 pub struct StartBounds(Mutex<LruCache<Millis, Bound>>);
 

@@ -29,9 +29,9 @@ const SYNC_INTERVAL: Duration = Duration::from_secs(2);
 const BATCH_INTERVAL: Duration = Duration::from_millis(100);
 const AFTER_ERROR: Duration = Duration::from_millis(500);
 /// The minimum interval between two checks of the whole file.
-const CHECK_INTERVAL: Duration = Duration::from_secs(60);
+const CHECK_INTERVAL: Duration = Duration::from_mins(1);
 /// The minimum interval between two copies because of damaged rows, which all nodes may have.
-const REPAIR_INTERVAL: Duration = Duration::from_secs(24 * 3600);
+const REPAIR_INTERVAL: Duration = Duration::from_hours(24);
 
 /// The reason why applying cannot continue.
 #[derive(Debug, thiserror::Error)]

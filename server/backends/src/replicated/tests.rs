@@ -1,5 +1,6 @@
 //! One log applied to two files gives equal results, and the log's format is stable.
 
+use std::assert_matches;
 use std::collections::BTreeMap;
 use std::os::unix::fs::FileExt;
 use std::path::Path;
@@ -339,7 +340,7 @@ async fn an_sql_error_of_one_write_does_not_stop_the_log() {
         ))))
     };
     assert_eq!((&changes[0], &changes[2]), (&account(1), &account(2)));
-    assert!(matches!(changes[1], Err(StoreError::Conflict(_))));
+    assert_matches!(changes[1], Err(StoreError::Conflict(_)));
     file.close().await;
 }
 
@@ -368,7 +369,7 @@ async fn a_full_disk_applies_nothing_and_the_entry_succeeds_later() {
     };
     let file = Sqlite::open(full).await.expect("opens");
     let failed = file.apply_entries([large.clone()].into()).await;
-    assert!(matches!(failed, Err(StoreError::OutOfSpace(_))));
+    assert_matches!(failed, Err(StoreError::OutOfSpace(_)));
     assert_eq!(
         file.replica_state().map(|state| state.applied.index),
         Some(1)
@@ -434,7 +435,7 @@ async fn a_damaged_page_stops_applying_unless_the_file_is_the_only_copy() {
             assert!(applied.expect("applies")[0].damage().is_some());
             assert_eq!(file.count_accounts("example.com").await, Ok(1));
         } else {
-            assert!(matches!(applied, Err(StoreError::Corrupt(_))));
+            assert_matches!(applied, Err(StoreError::Corrupt(_)));
         }
         file.close().await;
     }

@@ -14,7 +14,7 @@ use tokio::time::Instant;
 use xmpp_core::BareJid;
 
 /// Everything is forgotten after this time, which also covers an operator's own SQL.
-const PERIOD: Duration = Duration::from_secs(60);
+const PERIOD: Duration = Duration::from_mins(1);
 const MAX_ACCOUNTS: usize = 4_096;
 
 pub struct RecentCredentials(Mutex<State>);
@@ -109,6 +109,7 @@ impl Drop for WriteGuard {
 
 #[cfg(test)]
 mod tests {
+
     use super::*;
 
     fn ticket(cache: &RecentCredentials, jid: &BareJid) -> Option<Ticket> {

@@ -240,6 +240,8 @@ impl WriteState {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use meerkat_storage::Owner;
 
     use super::*;
@@ -332,10 +334,10 @@ mod tests {
         let state = state_to_count_in(&mut write_state);
         let bulk = write_state.tail().read_bulk(2);
         write_state.indexed(&bulk);
-        assert!(matches!(
+        assert_matches!(
             write_state.cache_count(JULIET, 0, state),
             Counted::Approximately(_)
-        ));
+        );
         assert_eq!(count(&mut write_state), None);
     }
 
@@ -349,10 +351,10 @@ mod tests {
         // The database already has one entry fewer, but the in-memory state does not reflect that
         // yet.
         let state = state_to_count_in(&mut write_state);
-        assert!(matches!(
+        assert_matches!(
             write_state.cache_count(JULIET, 3, state),
             Counted::Approximately(_)
-        ));
+        );
         write_state.deleted(&acks, &acks);
         let state = state_to_count_in(&mut write_state);
         assert_eq!(

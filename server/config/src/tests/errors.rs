@@ -1,5 +1,6 @@
 //! Each error names the file, line, key and expected value. All errors are reported at once.
 
+use std::assert_matches;
 use std::path::Path;
 
 use super::{error_lines, read};
@@ -529,8 +530,7 @@ fn removed_key_is_ignored_unless_it_switched_a_protection_off() {
 
         let errors = error_lines(&format!("{key} = {}", !safe), &[]);
         let expected = format!("m.toml:1: {key}: no longer exists, because ");
-        assert!(
-            matches!(&*errors, [one] if one.starts_with(&expected)),
+        assert_matches!(&*errors, [one] if one.starts_with(&expected),
             "{errors:?}"
         );
     }

@@ -1,3 +1,4 @@
+use std::assert_matches;
 use std::path::Path;
 
 use proptest::prelude::*;
@@ -82,10 +83,10 @@ fn expansion_is_bounded() {
         );
     }
     for text in ["Include 'self'", "include_config_file: self"] {
-        assert!(matches!(
+        assert_matches!(
             convert_files(&[("self", text)]),
             Err(ConvertError::TooDeep(_))
-        ));
+        );
     }
 }
 

@@ -28,7 +28,7 @@ use crate::launch::{UNIT, has_unit, spawn};
 use crate::lifecycle;
 
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(30);
-const START_TIMEOUT: Duration = Duration::from_secs(120);
+const START_TIMEOUT: Duration = Duration::from_mins(2);
 const START_POLL: Duration = Duration::from_millis(100);
 /// Maximum time for the server in a container to open its control socket.
 const CONTAINER_START: Duration = Duration::from_secs(20);

@@ -20,7 +20,7 @@ use crate::{ActionError, ClusterNode};
 const ATTEMPTS: u32 = 12;
 const RETRY_DELAY: Duration = Duration::from_secs(1);
 /// The time that a remaining node has to apply the writes.
-const APPLY_TIMEOUT: Duration = Duration::from_secs(300);
+const APPLY_TIMEOUT: Duration = Duration::from_mins(5);
 /// The same while the loss is listed.
 const LISTING_TIMEOUT: Duration = Duration::from_secs(3);
 const POLL_INTERVAL: Duration = Duration::from_millis(100);

@@ -20,7 +20,7 @@ const RENEWAL_INTERVAL: Duration = Duration::from_secs(2);
 /// A lock that has not changed for this long is abandoned. The waiting node measures the time, so
 /// the nodes' clocks may differ.
 const EXPIRY: Duration = Duration::from_secs(30);
-const MAX_WAIT: Duration = Duration::from_secs(600);
+const MAX_WAIT: Duration = Duration::from_mins(10);
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// The number of failures of the store that end an operation. A departure can cause an election.
 const MAX_FAILURES: u32 = 5;

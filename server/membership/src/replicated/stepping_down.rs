@@ -12,7 +12,7 @@ use crate::ClusterNode;
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 const TRANSFER_TIMEOUT: Duration = Duration::from_secs(5);
 /// Limits the rate of transfers when all nodes have the same problem.
-const AFTER_TRANSFER: Duration = Duration::from_secs(60);
+const AFTER_TRANSFER: Duration = Duration::from_mins(1);
 
 /// Runs until this node is removed or stops.
 pub fn spawn(node: &Arc<ClusterNode>) {

@@ -118,7 +118,7 @@ async fn unanswered_query_times_out_and_is_not_repeated() {
     let mut romeo = server.bind("romeo@example.com/orchard").await;
     announce(&caps, &romeo, &server, PRESENCE).await;
     assert_eq!(romeo.received().await.len(), 1);
-    tokio::time::sleep(Duration::from_secs(60)).await;
+    tokio::time::sleep(Duration::from_mins(1)).await;
     assert!(caps.resolver.pending.lock().is_empty());
     announce(&caps, &romeo, &server, PRESENCE).await;
     assert_eq!(romeo.received().await.len(), 0);

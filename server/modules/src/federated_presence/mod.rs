@@ -28,7 +28,7 @@ use seen::{PresenceTracker, TrackedPresence};
 /// A contact's resource is considered offline if it does not respond to a probe within this time.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(30);
 /// A remote domain with available resources is pinged after this long without presence from it.
-const IDLE_TIMEOUT: Duration = Duration::from_secs(3_600);
+const IDLE_TIMEOUT: Duration = Duration::from_hours(1);
 /// Number of stanzas after which the resync pauses, so that the route can send them.
 const BATCH_STANZAS: usize = 256;
 const PAUSE: Duration = Duration::from_millis(100);

@@ -38,7 +38,7 @@ use rooms::GroupRooms;
 /// The interval of the job while another node has a pass to complete, because that node may fail.
 const WATCH_EVERY: Duration = Duration::from_secs(2);
 const RETRY_DELAY: Duration = Duration::from_secs(1);
-const RETRY_LIMIT: Duration = Duration::from_secs(60);
+const RETRY_LIMIT: Duration = Duration::from_mins(1);
 /// The time for which a first login waits for its groups. Later ones arrive as pushes.
 const LOGIN_TIMEOUT: Duration = Duration::from_secs(5);
 const OWNERS_PAGE: usize = 1_000;

@@ -16,7 +16,7 @@ use super::{GroupSync, is_owner};
 
 const CHECK_EVERY: Duration = Duration::from_secs(2);
 /// The time after a failure, unless the interval is shorter.
-const RETRY_AFTER: Duration = Duration::from_secs(300);
+const RETRY_AFTER: Duration = Duration::from_mins(5);
 
 impl GroupSync {
     /// Spawns the job. A node that becomes a domain's owner synchronizes it at once.
@@ -53,7 +53,7 @@ impl Schedule {
         };
         self.last_runs.retain(|domain, (time, longest_pause)| {
             router.is_served(domain)
-                && time.elapsed() < Duration::from_secs(minutes * 60).min(*longest_pause)
+                && time.elapsed() < Duration::from_mins(minutes).min(*longest_pause)
         });
         let domains = config.general.hosts.iter().map(|host| host.as_str());
         let due = domains.filter(|domain| {

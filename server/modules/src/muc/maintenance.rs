@@ -35,7 +35,7 @@ const LOAD_ROOMS_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Time within which a replica notices that it is detached, at the latest by a ping, and attaches
 /// again.
-const REATTACH_PERIOD: Duration = Duration::from_secs(60);
+const REATTACH_PERIOD: Duration = Duration::from_mins(1);
 
 /// The nodes that are up, with their boots, and the candidates for owner nodes.
 pub type ClusterLayout = (Vec<(NodeId, Option<Boot>)>, AccountSessions);

@@ -72,7 +72,7 @@ use wire::{Action, Outcome, Request, RoomPeerMessage, ToOwner, ToReplica};
 use crate::filter::MessageFilter;
 
 /// How long an empty room stays in memory after its last use.
-const IDLE_TIMEOUT: Duration = Duration::from_secs(60);
+const IDLE_TIMEOUT: Duration = Duration::from_mins(1);
 /// Maximum number of replicas on one node.
 const MAX_REPLICAS: usize = 500_000;
 /// Maximum number of relayed IQs that await an occupant's reply.
@@ -144,7 +144,7 @@ impl Rooms {
             memberships: Default::default(),
             remote: RemoteRooms::new(router),
             claims: Claims::start(router.shared_store()),
-            creations: RateLimit::per(Duration::from_secs(86_400)).into(),
+            creations: RateLimit::per(Duration::from_hours(24)).into(),
             messages: RateLimit::per(Duration::from_secs(1)).into(),
             archive_queries: ArchiveQueries::default(),
             deep_scans: Semaphore::new(1),

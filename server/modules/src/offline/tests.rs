@@ -31,7 +31,7 @@ async fn offline_message_is_delivered_with_delay_stamp() {
     );
     assert_eq!(romeo.received().await, [""; 0]);
     assert_eq!(server.store.count_queued(owner).await, Ok(1));
-    tokio::time::sleep(std::time::Duration::from_secs(3600)).await;
+    tokio::time::sleep(std::time::Duration::from_hours(1)).await;
     let mut juliet = server.login(BALCONY).await;
     assert_eq!(
         juliet.received().await,

@@ -22,7 +22,7 @@ use super::positions::KnownPositions;
 
 /// Maximum age of cached last items if other cluster nodes can write, so that a lost event causes
 /// only temporary staleness.
-const LIFETIME: Duration = Duration::from_secs(60);
+const LIFETIME: Duration = Duration::from_mins(1);
 /// The size by which the last items may grow for each session: those of one account with four items.
 const BYTES_PER_SESSION: usize = 13 << 10;
 /// Maximum number of viewers that are remembered for an account.

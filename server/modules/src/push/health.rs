@@ -15,7 +15,7 @@ use super::send::Outcome;
 const MAX_SERVICES: usize = 256;
 /// The time for which a failure of APNs or FCM counts for the alert.
 const ALERT_FOR: Millis = 3_600_000;
-const WARN_EVERY: Duration = Duration::from_secs(3600);
+const WARN_EVERY: Duration = Duration::from_hours(1);
 
 /// The recipient of a push notification.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]

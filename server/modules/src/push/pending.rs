@@ -28,10 +28,10 @@ const CONVERSATIONS: usize = 32;
 const CALL_ACK_TIMEOUT: Millis = 2_000;
 /// Minimum interval between two notifications to a device, so that a flood of messages causes few.
 const MIN_SEND_INTERVAL: Duration = Duration::from_millis(100);
-const SILENT_PUSH_INTERVAL: Duration = Duration::from_secs(900);
+const SILENT_PUSH_INTERVAL: Duration = Duration::from_mins(15);
 /// The retries after a recovery are spread over this time.
 const RECOVERY_SPREAD: Duration = Duration::from_secs(1);
-const RETRY: Backoff = Backoff::new(FIRST_RETRY, Duration::from_secs(3_600));
+const RETRY: Backoff = Backoff::new(FIRST_RETRY, Duration::from_hours(1));
 
 pub struct PendingNotifications {
     /// Lock order: before a session's state.

@@ -26,9 +26,9 @@ const RECENT: Millis = 3_600_000;
 const PAGE: usize = 100;
 /// Time for devices to reconnect on their own, and for nodes to agree on which of them are up.
 const SETTLE_DELAY: Duration = Duration::from_secs(2);
-const RETRY_DELAY: Duration = Duration::from_secs(60);
+const RETRY_DELAY: Duration = Duration::from_mins(1);
 /// How long a node that left a scan to another one takes it over if that one stops.
-const TAKEOVER_PERIOD: Duration = Duration::from_secs(60);
+const TAKEOVER_PERIOD: Duration = Duration::from_mins(1);
 /// Maximum accounts that have been handed over and are not recovered yet.
 const MAX_HANDED_OVER: usize = 65_536;
 

@@ -205,7 +205,7 @@ async fn registrations_are_rate_limited_per_address() {
         "resource-constraint"
     );
     assert_eq!(set(&server, "192.0.2.2", &wanted("c", "p")).await, "");
-    tokio::time::advance(Duration::from_secs(600)).await;
+    tokio::time::advance(Duration::from_mins(10)).await;
     assert_eq!(set(&server, ADDRESS, &wanted("d", "p")).await, "");
 
     assert_eq!(set(&server, "2001:db8::1", &wanted("e", "p")).await, "");

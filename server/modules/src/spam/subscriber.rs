@@ -19,10 +19,10 @@ use xmpp_core::{Element, Jid, Kind, Stanza, Type, ns};
 use super::SpamFilter;
 
 /// A fetch also finds the events that were lost.
-const FETCH_EVERY: Duration = Duration::from_secs(6 * 3_600);
+const FETCH_EVERY: Duration = Duration::from_hours(6);
 /// The events of this server's own PubSub service do not pass the hook for incoming stanzas.
-const FETCH_LOCAL_EVERY: Duration = Duration::from_secs(60);
-const RETRY: Backoff = Backoff::new(Duration::from_secs(10), Duration::from_secs(3_600));
+const FETCH_LOCAL_EVERY: Duration = Duration::from_mins(1);
+const RETRY: Backoff = Backoff::new(Duration::from_secs(10), Duration::from_hours(1));
 /// The interval at which a node checks whether it owns the lists.
 const CHECK_EVERY: Duration = Duration::from_secs(5);
 /// The items in one reply. With their reports, more could exceed `s2s.stanza_bytes`.

@@ -381,7 +381,7 @@ async fn removal_waits_for_the_locks_of_contacts() {
     let directory = server.directory.clone();
     let removal = Task::isolated("test")
         .spawn(async move { directory.remove(&jid("romeo@example.com")).await });
-    tokio::time::sleep(std::time::Duration::from_secs(60)).await;
+    tokio::time::sleep(std::time::Duration::from_mins(1)).await;
     assert!(
         !removal.is_finished(),
         "a change of a contact's roster is in progress"

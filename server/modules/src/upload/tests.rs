@@ -98,7 +98,7 @@ async fn daily_quota_frees_up_after_one_day() {
     })
     .await;
     let mut juliet = server.bind("juliet@example.com/balcony").await;
-    let hour = std::time::Duration::from_secs(3600);
+    let hour = std::time::Duration::from_hours(1);
     assert!(
         juliet
             .send_iq("get", SERVICE, &request("a", 60))

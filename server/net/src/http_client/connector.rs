@@ -20,7 +20,7 @@ use super::proxy::{Proxy, ProxySettings};
 use super::{AddressPolicy, PRODUCT, happy_eyeballs, transport};
 
 /// Keeps an idle connection in the tables of NAT gateways and firewalls.
-const TCP_KEEPALIVE: Duration = Duration::from_secs(60);
+const TCP_KEEPALIVE: Duration = Duration::from_mins(1);
 
 type Stream = TokioIo<TcpStream>;
 

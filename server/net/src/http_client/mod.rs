@@ -38,7 +38,7 @@ pub const FORM: &str = "application/x-www-form-urlencoded";
 const MAX_IDLE_CONNECTIONS: usize = 32;
 const MAX_RESPONSE_BYTES: usize = 1 << 20;
 /// The idle time after which [`HttpClient::http2_only`] closes a connection.
-const HTTP2_IDLE_TIMEOUT: Duration = Duration::from_secs(6 * 3600);
+const HTTP2_IDLE_TIMEOUT: Duration = Duration::from_hours(6);
 /// Web application firewalls block requests without a User-Agent.
 const PRODUCT: &str = "meerkat";
 

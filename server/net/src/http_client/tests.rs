@@ -65,7 +65,7 @@ async fn a_burst_shares_one_connection_and_sees_response_headers() {
     }
 
     tokio::time::pause();
-    tokio::time::advance(Duration::from_secs(3600)).await;
+    tokio::time::advance(Duration::from_hours(1)).await;
     tokio::time::resume();
     client
         .exchange(Request::post(&url), Bytes::new(), 100)

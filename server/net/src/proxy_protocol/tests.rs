@@ -1,3 +1,5 @@
+use std::assert_matches;
+
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use tokio::io::AsyncWriteExt;
@@ -168,8 +170,9 @@ async fn truncated_header_is_rejected() {
     for (header, _) in all_good() {
         for end in 0..header.len() {
             let (received, _) = send(&[&header[..end]]).await;
-            assert!(
-                matches!(received, Err(ProxyError::Closed)),
+            assert_matches!(
+                received,
+                Err(ProxyError::Closed),
                 "{} at {end}",
                 header.escape_ascii()
             );
@@ -311,10 +314,7 @@ async fn stalled_proxy_times_out() {
         near.write_all(beginning).await.unwrap();
         let started = Instant::now();
         let received = receive(far, peer, &trusted_proxies()).await;
-        assert!(
-            matches!(received, Err(ProxyError::TimedOut)),
-            "{received:?}"
-        );
+        assert_matches!(received, Err(ProxyError::TimedOut), "{received:?}");
         assert_eq!(started.elapsed().as_secs(), HEADER_TIMEOUT.as_secs());
     }
 }

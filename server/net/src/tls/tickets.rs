@@ -22,7 +22,7 @@ use aws_lc_rs::{hkdf, rand};
 use rustls::server::ProducesTickets;
 
 /// The key rotation period. A key encrypts tickets for one period, and decrypts them for two.
-const PERIOD: Duration = Duration::from_secs(12 * 3600);
+const PERIOD: Duration = Duration::from_hours(12);
 
 /// Session state takes about two hundred bytes, so a much longer ticket is invalid.
 const TICKET_MAX_BYTES: usize = 4096;

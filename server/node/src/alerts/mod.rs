@@ -25,7 +25,7 @@ use tracker::{Problem, Tracker};
 
 /// The job's name in `meerkatctl server jobs`.
 pub const JOB: &str = "alerts";
-const INTERVAL: Duration = Duration::from_secs(60);
+const INTERVAL: Duration = Duration::from_mins(1);
 /// The time for all reads, writes and messages of one administrator.
 const NOTIFY_TIMEOUT: Duration = Duration::from_secs(10);
 const MAX_ADMINS: usize = 32;

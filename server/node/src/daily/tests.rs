@@ -76,7 +76,7 @@ async fn until_messages_left(store: &MemoryStore, count: usize) {
             tokio::time::sleep(Duration::from_secs(1)).await;
         }
     };
-    timeout(Duration::from_secs(3_600), left)
+    timeout(Duration::from_hours(1), left)
         .await
         .expect("retention makes progress");
 }
@@ -122,7 +122,7 @@ async fn the_next_holder_continues_at_the_cursor() {
     // The lease expires after 90 s. Starting over would cost one write for each of 280 accounts on
     // top of that.
     assert!(
-        began.elapsed() < Duration::from_secs(240),
+        began.elapsed() < Duration::from_mins(4),
         "{:?}",
         began.elapsed()
     );

@@ -232,6 +232,8 @@ fn unescape(path: &str) -> String {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use tempfile::TempDir;
 
     use super::*;
@@ -351,8 +353,8 @@ mod tests {
     #[test]
     fn a_hidden_limit_is_not_taken_for_none() {
         let unmounted = Cgroup::locate("0::/a.slice\n", "");
-        assert!(matches!(unmounted, Err(UnknownLimit::NotMounted(_))));
-        assert!(matches!(Cgroup::locate("0::/\n", ""), Ok(None)));
+        assert_matches!(unmounted, Err(UnknownLimit::NotMounted(_)));
+        assert_matches!(Cgroup::locate("0::/\n", ""), Ok(None));
 
         // Not even root can read a directory.
         let directory = TempDir::new().unwrap();

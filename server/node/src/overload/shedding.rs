@@ -18,7 +18,7 @@ use super::budget::Usage;
 use super::{Node, stages};
 
 /// How often caches are dropped while the stage stays the same, and at most when it rises.
-const CACHE_INTERVAL: Duration = Duration::from_secs(60);
+const CACHE_INTERVAL: Duration = Duration::from_mins(1);
 const MIN_CACHE_INTERVAL: Duration = Duration::from_secs(1);
 /// The time that ended sessions get to free their memory before more are chosen.
 const ROUND_INTERVAL: Duration = Duration::from_millis(100);

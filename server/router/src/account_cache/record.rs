@@ -112,6 +112,8 @@ pub fn read(jid: &BareJid, record: &[u8]) -> Option<Option<AccountInfo>> {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
 
     #[test]
@@ -156,7 +158,7 @@ mod tests {
             .expect("an account");
         assert_eq!(format!("{read_back:?}"), format!("{info:?}"));
         let none = write(&jid, None);
-        assert!(matches!(read(&jid, &none), Some(None)));
+        assert_matches!(read(&jid, &none), Some(None));
         assert!(!String::from_utf8_lossy(&none).contains("romeo"));
 
         let other = BareJid::parse("juliet@example.com").expect("valid JID");

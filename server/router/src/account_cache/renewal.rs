@@ -13,7 +13,7 @@ use parking_lot::Mutex;
 use tokio::time::Instant;
 
 /// The lifetime of an entry that is not renewed.
-pub const LIFETIME: Duration = Duration::from_secs(60);
+pub const LIFETIME: Duration = Duration::from_mins(1);
 /// The interval between audits.
 pub const AUDIT_INTERVAL: Duration = Duration::from_secs(10);
 /// Entries are renewed only for this long after the start of an audit that passed.
@@ -24,7 +24,7 @@ const EXTENSION: Duration = LIFETIME.saturating_sub(MAX_AUDIT_AGE);
 const MAX_AGE_SECONDS: u32 = 3_600;
 /// How long a write can still be committed after its caller has stopped waiting for it, plus the
 /// time for the other nodes' audits to see it.
-const SETTLING: Duration = Duration::from_secs(120);
+const SETTLING: Duration = Duration::from_mins(2);
 
 /// Whole seconds since the cache was created: a quarter of the size of an `Instant`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

@@ -42,7 +42,7 @@ pub use route::{Route, Signal};
 
 /// How long a remote occupant stays in our MUC rooms, with its stanzas queued, while its server is
 /// unreachable.
-pub const REMOTE_OCCUPANT_TIMEOUT: Duration = Duration::from_secs(300);
+pub const REMOTE_OCCUPANT_TIMEOUT: Duration = Duration::from_mins(5);
 /// Maximum routes per node.
 const MAX_ROUTES: usize = 65_536;
 /// How long an ending route waits for its confirmations to be written to the store, which the

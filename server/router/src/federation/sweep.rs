@@ -11,7 +11,7 @@ use xmpp_core::StanzaError;
 
 use super::{Destination, Federation, Signal};
 
-const INTERVAL: Duration = Duration::from_secs(60);
+const INTERVAL: Duration = Duration::from_mins(1);
 const AFTER_ERROR: Duration = Duration::from_secs(2);
 /// A route's account is removed if its destination has not been reached for this long.
 const UNUSED: Millis = 30 * DAY;

@@ -78,7 +78,7 @@ pub(crate) use state::PeerState;
 /// Timeout for another node to carry out a request and reply.
 pub const PEER_REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 /// The interval of the jobs that are notified of their work.
-const IDLE_INTERVAL: Duration = Duration::from_secs(60);
+const IDLE_INTERVAL: Duration = Duration::from_mins(1);
 
 /// The part of a router that deals with the other nodes of its cluster: messages, requests, session
 /// transfers, and recovery from node failures.

@@ -21,7 +21,7 @@ const PAUSE: Duration = Duration::from_millis(200);
 /// Delay between batches of backlog reads, to limit the load on the store.
 const BATCH_DELAY: Duration = Duration::from_millis(10);
 /// A node does not know for how long it was suspended, but no client waits longer than this.
-const LONGEST_ABSENCE: Duration = Duration::from_secs(600);
+const LONGEST_ABSENCE: Duration = Duration::from_mins(10);
 
 impl Peers<'_> {
     /// Prepares local sessions that have been removed from the session table. Once they are back in

@@ -17,7 +17,7 @@ use crate::message::unavailable;
 /// Maximum requests tracked. Further ones are not sent, because they could be left unanswered.
 const LIMIT: usize = 65_536;
 /// How long a request is tracked. A client that waits longer is expected to have its own timeout.
-const TRACKING_TIME: Duration = Duration::from_secs(60);
+const TRACKING_TIME: Duration = Duration::from_mins(1);
 
 /// Identifies a pending request: sender, recipient and ID.
 type Key = (Jid, Jid, Box<str>);

@@ -19,7 +19,7 @@ use crate::session::{Delivery, Session};
 
 /// The pauses before the probes are repeated. A reply can enter through a node that still has the
 /// old limits, and drops it.
-const PROBE_PAUSES: [Duration; 2] = [Duration::from_secs(5), Duration::from_secs(60)];
+const PROBE_PAUSES: [Duration; 2] = [Duration::from_secs(5), Duration::from_mins(1)];
 
 /// The remote contacts that have come within the reach of a session.
 type RestoredContacts = Vec<(SessionId, BareJid)>;

@@ -374,6 +374,8 @@ impl Session {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use meerkat_base::task::Task;
     use meerkat_base::testing::settle;
     use meerkat_storage::MessageId;
@@ -400,7 +402,7 @@ mod tests {
         (0..4_090).for_each(|_| assert_eq!(session.put_forwarded(message()), PutResult::Accepted));
         (0..20).for_each(|_| assert_eq!(session.put(message()), PutResult::Accepted));
         assert!(session.finish_transfer_in(false));
-        assert!(matches!(session.ended(), Some(End::Slow(_))));
+        assert_matches!(session.ended(), Some(End::Slow(_)));
         let in_mailbox = std::iter::from_fn(|| session.take()).count();
         assert_eq!(in_mailbox + session.take_live_buffer().len(), 4_110);
     }

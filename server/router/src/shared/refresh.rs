@@ -26,7 +26,7 @@ use tokio::time::Instant;
 use crate::Router;
 use crate::peers::{NodeCommand, PeerReply, encode_command};
 
-const POLL_INTERVAL: Duration = Duration::from_secs(60);
+const POLL_INTERVAL: Duration = Duration::from_mins(1);
 const RETRY_DELAY: Duration = Duration::from_millis(250);
 /// The limit of the delay between failed reads, and of the wait for a repeated announcement. It
 /// keeps a copy current within 5 s after the store or a link returns.

@@ -33,7 +33,7 @@ const MAX_CONCURRENT_REQUESTS: usize = 64;
 /// The capacity and the entry lifetime of the negative cache, which holds JIDs that the backend did
 /// not find.
 const NEGATIVE_CACHE: (NonZeroUsize, Duration) =
-    (NonZeroUsize::new(4_096).unwrap(), Duration::from_secs(60));
+    (NonZeroUsize::new(4_096).unwrap(), Duration::from_mins(1));
 
 /// The treatment of a name whose backend cannot determine whether it exists, as with JWT.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

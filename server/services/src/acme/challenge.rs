@@ -14,7 +14,7 @@ use super::dns_hook::{DnsHook, TextRecord};
 use super::error::describe;
 use super::record::Records;
 
-const VALIDATION_TIMEOUT: Duration = Duration::from_secs(120);
+const VALIDATION_TIMEOUT: Duration = Duration::from_mins(2);
 const POLL: Backoff = Backoff::new(Duration::from_millis(250), Duration::from_secs(5));
 
 pub enum Solver<'a> {

@@ -17,7 +17,7 @@ use meerkat_net::http_client::{HttpClient, HttpError, basic_authorization};
 use serde_json::json;
 use tokio::time::{Instant, sleep};
 
-const PROPAGATION_TIMEOUT: Duration = Duration::from_secs(120);
+const PROPAGATION_TIMEOUT: Duration = Duration::from_mins(2);
 /// The fixed propagation delay that applies if this server cannot query DNS.
 const BLIND_WAIT: Duration = Duration::from_secs(20);
 const POLL_INTERVAL: Duration = Duration::from_secs(1);

@@ -56,7 +56,7 @@ const ANNOUNCE_TIMEOUT: Duration = Duration::from_secs(3);
 /// store is unavailable.
 const BUSY_PAUSE: Duration = Duration::from_secs(5);
 /// How long [`Acme::renew`] waits for its order, and how often it reads the record.
-const RENEW_TIMEOUT: Duration = Duration::from_secs(540);
+const RENEW_TIMEOUT: Duration = Duration::from_mins(9);
 const RENEW_POLL: Duration = Duration::from_millis(250);
 
 /// The service that orders, renews and installs ACME certificates.

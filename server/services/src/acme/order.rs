@@ -14,7 +14,7 @@ use super::error::describe;
 
 const POLLING: RetryPolicy = RetryPolicy::new()
     .backoff(1.5)
-    .timeout(Duration::from_secs(120));
+    .timeout(Duration::from_mins(2));
 
 /// Returns the order if it can still succeed. A certificate that was issued just before a crash is
 /// then fetched, and not issued a second time.

@@ -53,6 +53,8 @@ impl FailedValidations {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::super::schedule::MINUTE;
     use super::*;
 
@@ -67,10 +69,7 @@ mod tests {
             );
         }
         let refused = failed.check("a", HOUR - 1);
-        assert!(matches!(
-            refused,
-            Err(AcmeError::TooManyFailures { until: HOUR, .. })
-        ));
+        assert_matches!(refused, Err(AcmeError::TooManyFailures { until: HOUR, .. }));
         assert!(failed.check("b", HOUR - 1).is_ok());
         assert!(failed.check("a", HOUR).is_ok());
     }

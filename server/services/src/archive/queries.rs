@@ -22,7 +22,7 @@ pub struct ArchiveQueries {
 impl Default for ArchiveQueries {
     fn default() -> Self {
         ArchiveQueries {
-            counts: Mutex::new(RateLimit::per(Duration::from_secs(60))),
+            counts: Mutex::new(RateLimit::per(Duration::from_mins(1))),
         }
     }
 }

@@ -22,7 +22,7 @@ const MAX_SYNC_INTERVAL: Duration = Duration::from_secs(1);
 const ATTEMPTS: usize = 8;
 /// The time for which a cluster keeps the backlog of a sink that no running node has. It covers the
 /// restart of the only node that has a new webhook so far.
-const UNCLAIMED_GRACE: Duration = Duration::from_secs(60);
+const UNCLAIMED_GRACE: Duration = Duration::from_mins(1);
 /// The number of rows deleted per transaction.
 const DELETED_ROWS: u32 = 256;
 const WRITERS_TIMEOUT: Duration = Duration::from_secs(30);

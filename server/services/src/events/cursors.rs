@@ -153,7 +153,7 @@ mod tests {
 
     #[test]
     fn sink_is_removed_only_when_no_node_claims_it() {
-        let (start, grace) = (Instant::now(), Duration::from_secs(60));
+        let (start, grace) = (Instant::now(), Duration::from_mins(1));
         let (mut cursors, mut marked) = (Cursors::default(), BTreeMap::new());
         let mut lead = |cursors: &mut Cursors, seconds| {
             let now = start + Duration::from_secs(seconds);

@@ -26,11 +26,11 @@ use super::relay::{BATCH_BYTES, RETRY_DELAY};
 
 /// The time for which a helper stays after it last saw a backlog. Its own work removes the backlog,
 /// which would otherwise return every few seconds.
-const HELP_FOR: Duration = Duration::from_secs(10 * 60);
+const HELP_FOR: Duration = Duration::from_mins(10);
 /// The time after which a helper gives up a batch, because only its own connection to the stream
 /// may be broken. It then leaves the shard to others for `HELPER_PAUSE`.
 const HELPER_BATCH_TIMEOUT: Duration = Duration::from_secs(30);
-const HELPER_PAUSE: Duration = Duration::from_secs(5 * 60);
+const HELPER_PAUSE: Duration = Duration::from_mins(5);
 
 /// The settings of the relays' leases.
 #[derive(Debug, Clone, Copy)]

@@ -20,7 +20,7 @@ use crate::accounts::bindings::Review;
 use crate::accounts::{AccountError, AccountManager};
 
 /// The timeout for reading a whole directory, and for waiting until another run has ended.
-const READ_TIMEOUT: Duration = Duration::from_secs(600);
+const READ_TIMEOUT: Duration = Duration::from_mins(10);
 /// The same for the first login of a user whom a group may limit.
 const FIRST_LOGIN_TIMEOUT: Duration = Duration::from_secs(15);
 /// The accounts that are created concurrently, so that they share commits.

@@ -17,7 +17,7 @@ use crate::access::sign_in::BrowserSession;
 
 /// The exports that a node runs at a time. Each account can have one of them.
 const MAX_EXPORTS: usize = 4;
-const EXPORT_TIMEOUT: Duration = Duration::from_secs(30 * 60);
+const EXPORT_TIMEOUT: Duration = Duration::from_mins(30);
 const QUEUED_CHUNKS: usize = 2;
 
 /// The source of an account's data, which the admin commands implement.

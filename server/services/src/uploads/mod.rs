@@ -49,9 +49,9 @@ pub use public_url::PublicUrl;
 pub use request::{SlotError, SlotLimits, SlotRequest};
 
 /// The maximum duration of an upload once it has started.
-pub const UPLOAD_TIMEOUT: Duration = Duration::from_secs(3600);
+pub const UPLOAD_TIMEOUT: Duration = Duration::from_hours(1);
 /// The lifetime of a presigned download URL.
-const DOWNLOAD_URL_LIFETIME: Duration = Duration::from_secs(300);
+const DOWNLOAD_URL_LIFETIME: Duration = Duration::from_mins(5);
 
 /// The upload service.
 pub struct Uploads {

@@ -1,3 +1,4 @@
+use std::assert_matches;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -132,7 +133,7 @@ async fn file_is_served_until_it_expires() {
     fixture.put(&slot, "hi").await.expect("upload accepted");
     assert!(fixture.is_served(&slot.0).await);
     assert_eq!(fixture.remove_due().await, Ok(0));
-    tokio::time::advance(Duration::from_secs(30 * 24 * 3600)).await;
+    tokio::time::advance(Duration::from_hours(30 * 24)).await;
     assert!(
         !fixture.is_served(&slot.0).await,
         "the file is not served, even before cleanup"
@@ -188,7 +189,7 @@ async fn clock_forty_days_ahead_does_not_expire_current_files() {
     };
     assert_eq!(fixture.remove_due().await, Ok(0));
     assert!(fixture.is_served(&slot.0).await);
-    tokio::time::advance(Duration::from_secs(30 * 24 * 3600)).await;
+    tokio::time::advance(Duration::from_hours(30 * 24)).await;
     assert_eq!(fixture.remove_due().await, Ok(1));
 }
 
@@ -196,7 +197,7 @@ async fn clock_forty_days_ahead_does_not_expire_current_files() {
 #[tokio::test(start_paused = true)]
 async fn ephemeral_file_expires_at_the_requested_time() {
     let fixture = Fixture::new().await;
-    let hour = Duration::from_secs(3600);
+    let hour = Duration::from_hours(1);
     let slot = fixture
         .slot(2, Some(fixture.uploads.now() + 3_600_000))
         .await;
@@ -257,10 +258,10 @@ async fn two_uploads_into_one_slot_do_not_mix() {
         Some(UploadError::Used)
     );
     let broken = stream::iter([Err(std::io::ErrorKind::ConnectionReset.into())]);
-    assert!(matches!(
+    assert_matches!(
         first.receive(Box::pin(broken)).await,
         Err(UploadError::Incomplete(_))
-    ));
+    );
     assert_eq!(fixture.blobs(), 0);
     // An interrupted upload can be retried.
     fixture
@@ -314,10 +315,7 @@ async fn file_is_not_served_after_a_store_failure() {
     fixture
         .store
         .fail_writes(StoreError::Unavailable("away".to_owned()));
-    assert!(matches!(
-        fixture.put(&slot, "hi").await,
-        Err(UploadError::Store(_))
-    ));
+    assert_matches!(fixture.put(&slot, "hi").await, Err(UploadError::Store(_)));
     fixture.store.heal();
     assert!(!fixture.is_served(&slot.0).await);
     fixture.put(&slot, "hi").await.expect("the retry succeeds");

@@ -10,8 +10,8 @@ use tokio::time::Instant;
 use super::{SlotError, Uploads};
 
 /// The interval at which the total is read, which scans the table of files.
-const READ_EVERY: Duration = Duration::from_secs(60);
-const WARN_EVERY: Duration = Duration::from_secs(3_600);
+const READ_EVERY: Duration = Duration::from_mins(1);
+const WARN_EVERY: Duration = Duration::from_hours(1);
 const LOOKUPS_AT_ONCE: usize = 32;
 
 /// This node's estimate of the total. It lacks what other nodes have granted since the last read.

@@ -1,5 +1,6 @@
 //! Examples, limits and properties of both parsers.
 
+use std::assert_matches;
 use std::io::Write;
 
 use flate2::Compression;
@@ -55,8 +56,9 @@ fn expressions_and_damaged_terms_are_rejected() {
     for text in [
         "halt()", "1+1", "X", "{a,}", "[a}", "<<256>>", "a. b.", "-", "#{a}",
     ] {
-        assert!(
-            matches!(parse_text(text.as_bytes()), Err(TermError::Syntax(_))),
+        assert_matches!(
+            parse_text(text.as_bytes()),
+            Err(TermError::Syntax(_)),
             "{text}"
         );
     }

@@ -20,7 +20,7 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(15);
 /// While a query is silent, a second connection checks at this interval that the server is alive.
 const PROBE_INTERVAL: Duration = Duration::from_secs(15);
 /// The longest wait for a row from a live server. Counting a large archive takes minutes.
-const ROW_TIMEOUT: Duration = Duration::from_secs(30 * 60);
+const ROW_TIMEOUT: Duration = Duration::from_mins(30);
 
 pub enum Endpoint {
     Sqlite(Box<sqlx::sqlite::SqliteConnectOptions>),

@@ -68,6 +68,8 @@ impl TlsParameters {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
 
     #[test]
@@ -82,13 +84,10 @@ mod tests {
     fn ineffective_tls_parameters_are_errors() {
         let error = |query| check(&format!("mysql://host/db?{query}")).err();
         assert!(error("ssl-mode=VERIFY_CA&charset=utf8mb4").is_none());
-        assert!(matches!(
-            error("sslmode=require"),
-            Some(SqlError::TlsMode(_))
-        ));
-        assert!(matches!(error("ssl-ca="), Some(SqlError::TlsFile { .. })));
+        assert_matches!(error("sslmode=require"), Some(SqlError::TlsMode(_)));
+        assert_matches!(error("ssl-ca="), Some(SqlError::TlsFile { .. }));
         for query in ["ssl_mode=required", "useSSL=true", "sslrootcert=ca.pem"] {
-            assert!(matches!(error(query), Some(SqlError::TlsParameter)));
+            assert_matches!(error(query), Some(SqlError::TlsParameter));
         }
     }
 }

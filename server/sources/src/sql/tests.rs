@@ -1,5 +1,6 @@
 //! Tests with SQLite. Those with PostgreSQL and MariaDB are in tests/interop/migration.
 
+use std::assert_matches;
 use std::time::Duration;
 
 use sqlx::sqlite::SqliteConnectOptions;
@@ -95,7 +96,7 @@ fn old_server_can_write_while_rows_are_visited() {
         assert_eq!(database.count("log")?, 0);
         Err(SourceError::Stopped)
     });
-    assert!(matches!(outcome, Err(SourceError::Stopped)));
+    assert_matches!(outcome, Err(SourceError::Stopped));
 }
 
 #[test]
@@ -117,7 +118,7 @@ async fn file_with_uncommitted_pages_is_not_copied() {
     let spill = "PRAGMA journal_mode = PERSIST; PRAGMA cache_size = 1; CREATE TABLE t (data); \
         BEGIN; INSERT INTO t VALUES (zeroblob(500000))";
     writer.execute(spill).await.unwrap();
-    assert!(matches!(copy(), Err(SqlError::Busy)));
+    assert_matches!(copy(), Err(SqlError::Busy));
     writer.execute("COMMIT").await.unwrap();
     let copied = std::fs::read(copy().unwrap()).unwrap();
     assert!(copied == std::fs::read(&path).unwrap());
@@ -134,7 +135,7 @@ fn reads_each_type_and_leaves_no_files() {
     assert_eq!(row.text("real").unwrap(), "1.5");
     assert_eq!(row.optional("absent", Row::text).unwrap(), None);
     assert_eq!(row.optional("empty", Row::text).unwrap(), Some(""));
-    assert!(matches!(row.text("broken"), Err(RowError::NotUtf8(_))));
+    assert_matches!(row.text("broken"), Err(RowError::NotUtf8(_)));
     assert_eq!(row.time("at").unwrap(), 2000);
     assert_eq!(row.bytes("large").unwrap().len(), 5_000_000);
     assert_eq!(directory.path().read_dir().unwrap().count(), 1);

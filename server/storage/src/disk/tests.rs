@@ -1,3 +1,4 @@
+use std::assert_matches;
 use std::time::Duration;
 
 use super::*;
@@ -80,7 +81,7 @@ async fn incomplete_upload_leaves_no_file() {
     ];
     for content in broken {
         let put = put(&disk, &name(1), 5, content).await;
-        assert!(matches!(put, Err(PutError::Incomplete(_))), "{put:?}");
+        assert_matches!(put, Err(PutError::Incomplete(_)), "{put:?}");
         assert_eq!(read(&disk, &name(1), 0..5).await, None);
     }
     // The same holds for an upload that is cancelled midway.
@@ -98,7 +99,7 @@ async fn partial_files_are_removed_once_old_enough() {
     assert_eq!(disk.remove_partial(Duration::ZERO).await, Ok(0));
     put(&disk, &name(1), 2, parts(&["hi"], None)).await.unwrap();
     std::fs::write(folder.path().join(INCOMING).join("left"), "half").unwrap();
-    assert_eq!(disk.remove_partial(Duration::from_secs(60)).await, Ok(0));
+    assert_eq!(disk.remove_partial(Duration::from_mins(1)).await, Ok(0));
     assert_eq!(disk.remove_partial(Duration::ZERO).await, Ok(1));
     assert_eq!(files(folder.path()).len(), 1);
 }

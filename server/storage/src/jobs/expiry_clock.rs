@@ -17,8 +17,8 @@ use crate::{Store, StoreError, Write};
 /// The largest forward step that is accepted immediately, such as a restart or a clock correction.
 /// An error of one hour has no significant effect on expiry.
 const JUMP_THRESHOLD: Millis = 60 * 60 * 1000;
-const JUMP_ACCEPTED_AFTER: Duration = Duration::from_secs(24 * 60 * 60);
-const SAVE_INTERVAL: Duration = Duration::from_secs(10 * 60);
+const JUMP_ACCEPTED_AFTER: Duration = Duration::from_hours(24);
+const SAVE_INTERVAL: Duration = Duration::from_mins(10);
 /// The shared item in which the time is saved.
 const COLLECTION: &str = "clock";
 const KEY: &str = "expiry";
@@ -150,7 +150,7 @@ mod tests {
     use super::*;
     use crate::memory::MemoryStore;
 
-    const HOUR: Duration = Duration::from_secs(3600);
+    const HOUR: Duration = Duration::from_hours(1);
     const DAY: Millis = 24 * JUMP_THRESHOLD;
     const START: Millis = 1_795_261_800_000;
 

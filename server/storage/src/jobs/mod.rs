@@ -11,8 +11,8 @@ use meerkat_base::time::DAY;
 
 /// The delay before the first run of a daily job, which keeps it out of the busy period after
 /// startup.
-pub const STARTUP_DELAY: Duration = Duration::from_secs(60);
+pub const STARTUP_DELAY: Duration = Duration::from_mins(1);
 /// The interval between runs of a daily job.
 pub const DAILY_INTERVAL: Duration = Duration::from_millis(DAY);
 /// The delay before a failed run is retried.
-pub const RETRY_DELAY: Duration = Duration::from_secs(15 * 60);
+pub const RETRY_DELAY: Duration = Duration::from_mins(15);

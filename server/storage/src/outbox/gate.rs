@@ -116,6 +116,8 @@ impl OutboxGate {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
 
     #[test]
@@ -127,7 +129,7 @@ mod tests {
         gate.record_added(1, 799);
         assert_eq!(gate.admit(), Ok(()));
         gate.record_added(1, 1);
-        assert!(matches!(gate.admit(), Err(StoreError::OutOfSpace(_))));
+        assert_matches!(gate.admit(), Err(StoreError::OutOfSpace(_)));
         gate.record_deleted(1, 1);
         assert_eq!(gate.admit(), Ok(()));
         gate.record_deleted(9, 9_999);

@@ -16,10 +16,10 @@ use crate::{BlobName, BlobStore, Store, StoreError, UploadedFile};
 /// The pause after a pass is this multiple of its duration, within the two limits below, so that a
 /// large directory does not keep the disk busy.
 const PAUSE_FACTOR: u32 = 10;
-const MIN_PAUSE: Duration = Duration::from_secs(60);
-const MAX_PAUSE: Duration = Duration::from_secs(15 * 60);
+const MIN_PAUSE: Duration = Duration::from_mins(1);
+const MAX_PAUSE: Duration = Duration::from_mins(15);
 /// Younger blobs are never deleted. The test blob of `meerkatctl upload test` has no row.
-const MIN_ORPHAN_AGE: Duration = Duration::from_secs(5 * 60);
+const MIN_ORPHAN_AGE: Duration = Duration::from_mins(5);
 /// The number of rows read from the store per query.
 pub(super) const PAGE: usize = 500;
 

@@ -1,3 +1,4 @@
+use std::assert_matches;
 use std::collections::BTreeMap;
 use std::io;
 use std::path::PathBuf;
@@ -223,7 +224,7 @@ async fn put_fails_only_if_nodes_are_up_and_none_stores_a_copy() {
 
     drop(third);
     let refused = first.put(&blob(2), b"two").await;
-    assert!(matches!(refused, Err(PutError::Store(_))));
+    assert_matches!(refused, Err(PutError::Store(_)));
     assert!(first.local(&blob(2)).is_none());
 
     network.lock().clear();
@@ -412,10 +413,7 @@ async fn failed_handover_names_the_node_and_the_loss() {
         .blobs
         .hand_over(&rows.store, NodeId(1), &remaining)
         .await;
-    assert!(matches!(
-        failed,
-        Err(UploadHandoverError::Node(NodeId(2), _))
-    ));
+    assert_matches!(failed, Err(UploadHandoverError::Node(NodeId(2), _)));
 
     // Once the first node is down, it cannot report that it lacks the second file.
     for expected in ["1 file of 3 bytes", "2 files of 7 bytes"] {

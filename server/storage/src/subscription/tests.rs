@@ -1,6 +1,8 @@
 //! Tests of the pushes, deliveries and presence that a subscription stanza triggers, and of their
 //! order.
 
+use std::assert_matches;
+
 use super::*;
 use crate::Subscription;
 
@@ -330,7 +332,7 @@ fn a_removed_item_ends_both_subscriptions() {
         item(&pair.to).map(|item| item.subscription),
         Some(Subscription::None)
     );
-    assert!(matches!(pair.remove(), Err(StoreError::Conflict(_))));
+    assert_matches!(pair.remove(), Err(StoreError::Conflict(_)));
 }
 
 #[test]
@@ -350,10 +352,7 @@ fn removing_an_item_withdraws_its_pending_request() {
     // A pending inbound request is not an item, so it cannot be removed.
     let mut pair = romeo_and_juliet();
     send(&mut pair, SubscriptionType::Subscribe);
-    assert!(matches!(
-        swap_parties(pair).remove(),
-        Err(StoreError::Conflict(_))
-    ));
+    assert_matches!(swap_parties(pair).remove(), Err(StoreError::Conflict(_)));
 }
 
 #[test]
@@ -401,7 +400,7 @@ fn roster_limits_are_enforced() {
         limits: LIMITS,
     };
     let refused = pair.send(SubscriptionType::Subscribe, &Bytes::new());
-    assert!(matches!(refused, Err(StoreError::Full(_))));
+    assert_matches!(refused, Err(StoreError::Full(_)));
     // The sender does not learn that the recipient has reached its limit.
     let mut pair = Pair {
         from: party("romeo", here()),

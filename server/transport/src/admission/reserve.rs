@@ -15,7 +15,7 @@ use meerkat_telemetry::limit::LimitKind;
 use meerkat_telemetry::metrics::Metrics;
 use parking_lot::Mutex;
 
-const LOG_EVERY: Duration = Duration::from_secs(60);
+const LOG_EVERY: Duration = Duration::from_mins(1);
 /// An operator can raise the limit of a running server with prlimit(1).
 const READ_LIMIT_EVERY: Duration = Duration::from_secs(1);
 

@@ -120,7 +120,7 @@ impl Window {
 mod tests {
     use super::*;
 
-    const MINUTE: Duration = Duration::from_secs(60);
+    const MINUTE: Duration = Duration::from_mins(1);
 
     #[test]
     fn events_expire_after_the_window() {

@@ -16,7 +16,7 @@ use super::task::{Connection, SessionTask};
 
 /// A long hibernation is extended in steps, so that it ends soon after the device's push
 /// registration does.
-const EXTENSION: Duration = Duration::from_secs(600);
+const EXTENSION: Duration = Duration::from_mins(10);
 
 impl SessionTask {
     pub(super) fn acknowledged(&mut self, h: u32) {

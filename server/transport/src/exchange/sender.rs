@@ -34,7 +34,7 @@ const KERNEL_WINDOW: QueueSize = QueueSize {
 /// Timeout for the answer to an `<r/>` or a ping.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(30);
 /// The stream is closed if a peer that used to confirm leaves a stanza unconfirmed for this long.
-const STALL_TIMEOUT: Duration = Duration::from_secs(300);
+const STALL_TIMEOUT: Duration = Duration::from_mins(5);
 /// A saved message that was queued for longer gets a `<delay/>`.
 const DELAY_THRESHOLD: Millis = 5_000;
 

@@ -21,7 +21,7 @@ use crate::c2s::bosh::{TRY_AGAIN, terminate};
 
 pub const PATH: &str = meerkat_config::BOSH_PATH;
 /// Timeout for receiving a request body.
-const BODY_TIMEOUT: Duration = Duration::from_secs(60);
+const BODY_TIMEOUT: Duration = Duration::from_mins(1);
 /// The largest request body that is accepted in the critical stage of an overload.
 const CRITICAL_BODY_BYTES: usize = 8 * 1024;
 

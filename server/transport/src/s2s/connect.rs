@@ -35,7 +35,7 @@ const LAST_TARGET_TIMEOUTS: Timeouts = Timeouts {
 };
 /// How long only dialback is used with a server that rejected this server's certificate but
 /// accepted dialback.
-const DIALBACK_ONLY: Duration = Duration::from_secs(3_600);
+const DIALBACK_ONLY: Duration = Duration::from_hours(1);
 /// Timeout for verifying a dialback key. It is shorter than that of the incoming stream, so that
 /// its server receives the reason.
 const VERIFICATION: Duration = Duration::from_secs(25);

@@ -44,7 +44,7 @@ use status::RouteState;
 pub use status::StreamReport;
 
 /// Minimum time for which a domain's recent messages are remembered for deduplication.
-const DEDUP_WINDOW: Duration = Duration::from_secs(600);
+const DEDUP_WINDOW: Duration = Duration::from_mins(10);
 /// The most unauthenticated incoming streams that are admitted while logins are refused.
 const OVERLOAD_SLOTS: usize = 64;
 

@@ -20,10 +20,10 @@ use super::handle::StreamHandle;
 const DOMAINS: usize = 65_536;
 const HISTORIES: NonZeroUsize = NonZeroUsize::new(8_192).unwrap();
 /// How long, and for how many domains, `s2s list` shows a failure after its route has ended.
-const FAILURE_LISTED_FOR: Duration = Duration::from_secs(24 * 3_600);
+const FAILURE_LISTED_FOR: Duration = Duration::from_hours(24);
 const LISTED_FAILURES: usize = 1_000;
 /// How long a broken stream can be resumed.
-pub const RESUMABLE: Duration = Duration::from_secs(60);
+pub const RESUMABLE: Duration = Duration::from_mins(1);
 
 pub struct RemoteDomains {
     live: Mutex<HashMap<Jid, RemoteDomain>>,

@@ -37,7 +37,7 @@ use crate::exchange::sender::{Attachment, Detached};
 
 const SECOND: Duration = Duration::from_secs(1);
 /// After this long without a stream, the domain's users are considered unavailable.
-const LOST: Duration = Duration::from_secs(300);
+const LOST: Duration = Duration::from_mins(5);
 /// The retry delay when a new stanza is queued, and the minimum interval between presence resyncs.
 const SHORT_PAUSE: Duration = Duration::from_secs(5);
 /// Once this node has this many outgoing streams to one domain, further pairs share them.

@@ -45,7 +45,7 @@ pub const CONNECTIONS: Limit = Limit::AtMost(4_096);
 /// The interval at which expired allocations and those of ended accounts are deleted.
 const SWEEP_INTERVAL: Duration = Duration::from_secs(5);
 /// The interval of address lookups, and that after a failed one.
-const LOOKUP_INTERVAL: Duration = Duration::from_secs(60);
+const LOOKUP_INTERVAL: Duration = Duration::from_mins(1);
 const LOOKUP_RETRY_DELAY: Duration = Duration::from_secs(5);
 const ACCOUNT_TIMEOUT: Duration = Duration::from_secs(2);
 /// The maximum number of requests that wait for their account.

@@ -1,5 +1,6 @@
 //! The expiry of app passwords and browser sessions, and their beginning after an upgrade.
 
+use std::assert_matches;
 use std::time::Duration;
 
 use meerkat_base::time::DAY;
@@ -216,10 +217,10 @@ async fn sign_in_waits_for_the_finished_upgrade() {
     let restarted = Box::pin(organization.server.restart()).await;
     restarted.expect("a restart");
     for user in [User::Member, User::Local] {
-        assert!(matches!(
+        assert_matches!(
             organization.sign_in(0, user).await,
             Err(SignInError::Upgrading)
-        ));
+        );
     }
 }
 
@@ -236,7 +237,7 @@ async fn go_online(organization: &Organization, secret: &Secret) -> Stream {
 
 /// Moves the clock in one step, and then runs the daily job's part.
 async fn skip_hours(organization: &mut Organization, hours: u64) {
-    advance(Duration::from_secs(hours * 3600)).await;
+    advance(Duration::from_hours(hours)).await;
     organization.serve_push(Duration::from_secs(1)).await;
     let node = organization.server.node();
     node.access

@@ -136,12 +136,7 @@ fn empty_node_that_enrolled_with_a_reverted_one_joins_the_quorum() {
     disk.slow_down(Duration::from_millis(200));
     nodes.run(&mut new, 3, &variables);
     let enrollment = new.data().join("cluster/node.json");
-    block_until!(
-        Duration::from_secs(60),
-        enrollment.exists(),
-        "{}",
-        new.log()
-    );
+    block_until!(Duration::from_mins(1), enrollment.exists(), "{}", new.log());
     kill(&mut servers[0]);
     disk.slow_down(Duration::ZERO);
     run_from(&nodes, &mut servers, 1);

@@ -14,7 +14,7 @@ use meerkat_tests::block_until;
 use meerkat_tests::process::server::ProcessServer;
 use serde_json::Value;
 
-const TIMEOUT: Duration = Duration::from_secs(120);
+const TIMEOUT: Duration = Duration::from_mins(2);
 const CLIENT_HEADER: &str = "<stream:stream xmlns='jabber:client' \
      xmlns:stream='http://etherx.jabber.org/streams' to='localhost' version='1.0'>";
 const OVERLOADED: &str = "<resource-constraint xmlns='urn:ietf:params:xml:ns:xmpp-streams'/>";

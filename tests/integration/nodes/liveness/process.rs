@@ -20,7 +20,7 @@ use meerkat_tests::in_process::members;
 use meerkat_tests::in_process::server::allow_test_logins;
 use tokio::sync::watch;
 
-const JOIN_TIMEOUT: Duration = Duration::from_secs(60);
+const JOIN_TIMEOUT: Duration = Duration::from_mins(1);
 
 /// The parts of a node that outlive its processes.
 pub struct Machine {

@@ -26,7 +26,7 @@ const TABLE_LAG: Duration = Duration::from_secs(5);
 /// The time within which some node accepts a client, which picks nodes at random.
 const LOGIN_LIMIT: Duration = Duration::from_secs(30);
 /// The time after a fault within which all nodes serve again, and all clients agree.
-const CONVERGENCE_LIMIT: Duration = Duration::from_secs(60);
+const CONVERGENCE_LIMIT: Duration = Duration::from_mins(1);
 const TICK: Duration = Duration::from_millis(100);
 
 #[derive(Debug, Clone, Copy, PartialEq)]

@@ -81,7 +81,7 @@ pub fn postgres_options(url: &str) -> postgres::Options {
     let mut options = postgres::Options::new(url).expect("a URL");
     options.full_text = true;
     options.outbox = Some(gate());
-    options.connect_timeout = Duration::from_secs(60);
+    options.connect_timeout = Duration::from_mins(1);
     options.acquire_timeout = options.connect_timeout;
     options.statement_timeout = options.connect_timeout;
     options

@@ -1,5 +1,7 @@
 //! Appending, resuming and repeating.
 
+use std::assert_matches;
+
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::import::{ImportBatch, ImportCounts};
 use meerkat_storage::*;
@@ -119,7 +121,7 @@ async fn cleared_archives_and_removed_accounts_leave_no_messages(database: Datab
         .owners(AccountNumber(0), 9)
         .await
         .expect("reads");
-    assert!(matches!(&owners[..], [owner] if owner.checkpoint.is_none()));
+    assert_matches!(&owners[..], [owner] if owner.checkpoint.is_none());
     let new = append(&target, [archived(romeo, days_ago(2), "new")]).await;
     assert_eq!(target.importer.counts().await.expect("counts").archived, 1);
 

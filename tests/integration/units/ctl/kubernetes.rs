@@ -1,3 +1,4 @@
+use std::assert_matches;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -8,8 +9,8 @@ use tokio::time::{Instant, sleep};
 #[tokio::test(start_paused = true)]
 async fn overloaded_api_server_is_awaited_within_a_limit() {
     let slow = Duration::from_secs(3);
-    assert!(matches!(request(&[429, 503, 200], slow).await, (Ok(_), 3)));
-    assert!(matches!(request(&[403], slow).await, (Err(_), 1)));
+    assert_matches!(request(&[429, 503, 200], slow).await, (Ok(_), 3));
+    assert_matches!(request(&[403], slow).await, (Err(_), 1));
     for delay in [Duration::ZERO, slow, 10 * slow] {
         let started = Instant::now();
         assert!(request(&[503], delay).await.0.is_err());

@@ -11,7 +11,7 @@ use super::{ClientError, ClientResult};
 
 const READ_BYTES: usize = 4096;
 /// How long a write waits for room in an in-memory connection.
-const WRITE_TIMEOUT: Duration = Duration::from_secs(60);
+const WRITE_TIMEOUT: Duration = Duration::from_mins(1);
 
 pub enum Socket {
     Memory(MemorySocket),

@@ -182,7 +182,7 @@ impl ProcessServer {
     #[track_caller]
     pub fn wait_for_log(&self, text: &str) {
         block_until!(
-            Duration::from_secs(60),
+            Duration::from_mins(1),
             self.log().contains(text),
             "{text} is not in {}",
             self.log()

@@ -480,8 +480,8 @@ fn duration(text: &str) -> Result<Duration, String> {
     match text[unit..].trim() {
         "ms" => Ok(Duration::from_millis(number)),
         "s" => Ok(Duration::from_secs(number)),
-        "min" => Ok(Duration::from_secs(number * 60)),
-        "h" => Ok(Duration::from_secs(number * 3600)),
+        "min" => Ok(Duration::from_mins(number)),
+        "h" => Ok(Duration::from_hours(number)),
         _ => Err(wrong()),
     }
 }

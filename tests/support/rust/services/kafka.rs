@@ -220,7 +220,7 @@ impl KafkaServer {
         let mut last_record = Instant::now();
         while !ends.is_empty() {
             assert!(
-                last_record.elapsed() < Duration::from_secs(60),
+                last_record.elapsed() < Duration::from_mins(1),
                 "timed out before reaching the end offsets: {ends:?} of {topic}"
             );
             let Some(Ok(message)) = consumer.poll(Duration::from_millis(500)) else {

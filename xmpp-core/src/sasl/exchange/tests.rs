@@ -1,5 +1,7 @@
 //! Tests against the `sasl` crate's clients and against misbehaving clients.
 
+use std::assert_matches;
+
 use proptest::prelude::*;
 use sasl::client::Mechanism as Client;
 use sasl::client::mechanisms::{Plain as PlainClient, Scram as ScramClient};
@@ -438,10 +440,7 @@ fn secret_with_another_hash_fails_authentication() {
     };
     let (client_final, _) = HONEST.finals(&String::from_utf8(challenge).expect("text"));
     let step = exchange.respond(client_final.as_bytes(), &full_offer());
-    assert!(
-        matches!(step, Step::Failed(AuthError::WrongPassword)),
-        "{step:?}"
-    );
+    assert_matches!(step, Step::Failed(AuthError::WrongPassword), "{step:?}");
 }
 
 #[test]
@@ -449,13 +448,13 @@ fn plain_password_can_be_verified_externally() {
     let mut exchange = Exchange::new(Mechanism::Plain);
     assert_eq!(exchange.take_password(), None);
     let step = exchange.respond(b"user@localhost\0user\0token", &full_offer());
-    assert!(
-        matches!(&step, Step::Ask { authzid: Some(authzid), .. } if authzid == "user@localhost")
+    assert_matches!(&step, Step::Ask { authzid: Some(authzid), .. } if authzid == "user@localhost"
     );
     assert_eq!(exchange.take_password().expect("shown").as_str(), "token");
-    assert!(matches!(exchange.checked(true), Step::Done(data) if data.is_empty()));
-    assert!(
-        matches!(exchange.checked(true), Step::Failed(_)),
+    assert_matches!(exchange.checked(true), Step::Done(data) if data.is_empty());
+    assert_matches!(
+        exchange.checked(true),
+        Step::Failed(_),
         "the exchange succeeds only once"
     );
 }
@@ -463,22 +462,19 @@ fn plain_password_can_be_verified_externally() {
 #[test]
 fn out_of_sequence_calls_fail() {
     let mut exchange = Exchange::new(mechanism("SCRAM-SHA-1"));
-    assert!(matches!(
-        exchange.checked(true),
-        Step::Failed(AuthError::Malformed)
-    ));
+    assert_matches!(exchange.checked(true), Step::Failed(AuthError::Malformed));
     let mut exchange = Exchange::new(mechanism("SCRAM-SHA-1"));
     let secret = secret(ScramHash::Sha1, "pencil", "c2FsdA==", 1);
-    assert!(matches!(
+    assert_matches!(
         exchange.answer(secret, &full_offer(), &mut counting()),
         Step::Failed(_)
-    ));
+    );
     let mut exchange = Exchange::new(mechanism("SCRAM-SHA-1"));
     exchange.respond(b"n,,n=user,r=a", &full_offer());
-    assert!(matches!(
+    assert_matches!(
         exchange.respond(b"c=biws,r=a,p=AAAA", &full_offer()),
         Step::Failed(_)
-    ));
+    );
 }
 
 #[test]
@@ -491,10 +487,7 @@ fn oversized_message_is_rejected() {
         });
         for message in [format!("n,,n={name},r=a"), format!("\0{name}\0pencil")] {
             let step = Exchange::new(mechanism).respond(message.as_bytes(), &full_offer());
-            assert!(
-                matches!(step, Step::Failed(AuthError::Malformed)),
-                "{step:?}"
-            );
+            assert_matches!(step, Step::Failed(AuthError::Malformed), "{step:?}");
         }
     }
 }

@@ -1,5 +1,7 @@
 //! SCRAM test vectors from independent sources.
 
+use std::assert_matches;
+
 use super::tests::{mechanism, plain_offer, secret};
 use super::*;
 use crate::sasl::{BindingType, ScramHash};
@@ -19,8 +21,7 @@ fn plays(vector: &Vector, offer: &Offer) {
     let mut exchange = Exchange::new(mechanism(vector.mechanism));
     let hash = exchange.mechanism().hash().expect("SCRAM");
     let step = exchange.respond(vector.client_first.as_bytes(), offer);
-    assert!(
-        matches!(&step, Step::Ask { username, authzid: None } if username == "user"),
+    assert_matches!(&step, Step::Ask { username, authzid: None } if username == "user",
         "{step:?}"
     );
     let secret = secret(hash, "pencil", vector.salt, 4096);
@@ -34,10 +35,7 @@ fn plays(vector: &Vector, offer: &Offer) {
     }
     // Repeating the message fails, because the exchange has finished.
     let step = exchange.respond(vector.client_final.as_bytes(), offer);
-    assert!(
-        matches!(step, Step::Failed(AuthError::Malformed)),
-        "{step:?}"
-    );
+    assert_matches!(step, Step::Failed(AuthError::Malformed), "{step:?}");
 }
 
 #[test]

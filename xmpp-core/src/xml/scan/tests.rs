@@ -1,3 +1,5 @@
+use std::assert_matches;
+
 use super::*;
 use crate::Element;
 use crate::stanza::Kind;
@@ -8,7 +10,7 @@ const HEADER: &[u8] =
 fn open() -> Scanner {
     let mut scanner = Scanner::new(Limits::default());
     scanner.feed(HEADER);
-    assert!(matches!(scanner.next(), Ok(Some(Frame::Header(_)))));
+    assert_matches!(scanner.next(), Ok(Some(Frame::Header(_))));
     scanner
 }
 
@@ -29,9 +31,8 @@ fn restart_keeps_pipelined_input() {
     assert!(scanner.header_seen());
     scanner.reset();
     assert!(!scanner.header_seen());
-    assert!(matches!(scanner.next(), Ok(Some(Frame::Header(_)))));
-    assert!(
-        matches!(scanner.next(), Ok(Some(Frame::Stanza(stanza))) if stanza.kind == Kind::Presence)
+    assert_matches!(scanner.next(), Ok(Some(Frame::Header(_))));
+    assert_matches!(scanner.next(), Ok(Some(Frame::Stanza(stanza))) if stanza.kind == Kind::Presence
     );
     assert!(matches!(scanner.next(), Ok(None)) && scanner.is_idle());
 }
@@ -42,10 +43,10 @@ fn restart_rescans_a_partial_header() {
     let mut scanner = open();
     scanner.feed(b"<auth/><stream:str");
     assert!(is_element(scanner.next(), "auth"));
-    assert!(matches!(scanner.next(), Ok(None)));
+    assert_matches!(scanner.next(), Ok(None));
     scanner.reset();
     scanner.feed(HEADER.strip_prefix(b"<stream:str").unwrap());
-    assert!(matches!(scanner.next(), Ok(Some(Frame::Header(_)))));
+    assert_matches!(scanner.next(), Ok(Some(Frame::Header(_))));
 }
 
 /// RFC 6120 section 5.4.3.3: any bytes after `<starttls/>` are detected, and never parsed.
@@ -67,10 +68,10 @@ fn bytes_after_starttls_are_returned_unparsed() {
     let mut scanner = open();
     scanner.feed(b"<starttls/><presence ");
     assert!(is_element(scanner.next(), "starttls"));
-    assert!(matches!(scanner.next(), Ok(None)));
+    assert_matches!(scanner.next(), Ok(None));
     assert_eq!(scanner.take_rest(), b"<presence ");
     scanner.feed(b"<presence/>");
-    assert!(matches!(scanner.next(), Ok(Some(Frame::Stanza(_)))));
+    assert_matches!(scanner.next(), Ok(Some(Frame::Stanza(_))));
 }
 
 #[test]
@@ -88,7 +89,7 @@ fn nothing_is_kept_between_stanzas() {
         assert_eq!(scanner.memory(), 0);
     }
     scanner.feed(b"<presence");
-    assert!(matches!(scanner.next(), Ok(None)));
+    assert_matches!(scanner.next(), Ok(None));
     assert!(!scanner.is_idle());
 }
 
@@ -109,9 +110,9 @@ fn buffer_shrinks_after_a_large_segment() {
 fn input_after_the_end_is_dropped() {
     let mut scanner = open();
     scanner.feed(b"</stream:stream><presence/>");
-    assert!(matches!(scanner.next(), Ok(Some(Frame::Close))));
+    assert_matches!(scanner.next(), Ok(Some(Frame::Close)));
     scanner.feed(b"<presence/>");
-    assert!(matches!(scanner.next(), Ok(None)));
+    assert_matches!(scanner.next(), Ok(None));
     assert_eq!((scanner.memory(), scanner.take_rest()), (0, Vec::new()));
     let mut scanner = open();
     scanner.feed(b"&");
@@ -127,10 +128,10 @@ fn limits_change() {
         ..Limits::default()
     });
     scanner.feed(HEADER);
-    assert!(matches!(scanner.next(), Ok(Some(_))));
+    assert_matches!(scanner.next(), Ok(Some(_)));
     scanner.set_limits(Limits::default());
     scanner.feed(b"<presence><show>away</show></presence>");
-    assert!(matches!(scanner.next(), Ok(Some(Frame::Stanza(_)))));
+    assert_matches!(scanner.next(), Ok(Some(Frame::Stanza(_))));
     scanner.set_limits(Limits {
         stanza_bytes: 20,
         ..Limits::default()
@@ -148,8 +149,7 @@ fn other_content_namespaces() {
     scanner.feed(b"<stream:stream xmlns='jabber:server' xmlns:stream='http://etherx.jabber.org/streams' xmlns:db='jabber:server:dialback'>");
     scanner
         .feed(b"<message from='a' to='b'><body>x</body></message><db:result from='a' to='b'>y</db:result>");
-    assert!(
-        matches!(scanner.next(), Ok(Some(Frame::Header(header))) if header.content_ns == ns::SERVER)
+    assert_matches!(scanner.next(), Ok(Some(Frame::Header(header))) if header.content_ns == ns::SERVER
     );
     let Ok(Some(Frame::Stanza(stanza))) = scanner.next() else {
         panic!("a stanza")

@@ -19,7 +19,7 @@ use super::token::{Claims, Rejection, Token, identifier};
 
 /// The refresh interval of the key set. `RETRY_INTERVAL` applies instead when no cached key verifies
 /// a token, since an issuer can replace a key and keep its ID.
-const REFRESH_INTERVAL: Duration = Duration::from_secs(600);
+const REFRESH_INTERVAL: Duration = Duration::from_mins(10);
 const RETRY_INTERVAL: Duration = Duration::from_secs(5);
 
 pub struct KeySet {

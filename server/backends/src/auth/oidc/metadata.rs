@@ -9,7 +9,7 @@ use tokio::time::Instant;
 use super::Oidc;
 use super::error::Outage;
 
-const LIFETIME: Duration = Duration::from_secs(600);
+const LIFETIME: Duration = Duration::from_mins(10);
 
 /// Section 3.
 #[derive(Deserialize)]

@@ -318,6 +318,7 @@ fn logged(
 
 #[cfg(test)]
 mod tests {
+
     use serde_json::json;
 
     use super::*;

@@ -18,7 +18,7 @@ use crate::postgres::pool::{Pool, PooledConnection};
 use crate::postgres::schema::is_lock_conflict;
 
 /// The time limit for a statement that scans a table. It is retried in a later run of the job.
-const SCAN_TIMEOUT: Duration = Duration::from_secs(60 * 60);
+const SCAN_TIMEOUT: Duration = Duration::from_hours(1);
 /// The time limit for all statements of a session.
 pub const SESSION_TIMEOUT: Duration = SCAN_TIMEOUT.saturating_mul(4);
 

@@ -16,7 +16,7 @@ use crate::postgres::Options;
 
 /// The save interval. After a crash, a rollback shorter than this may go uncounted, but it still
 /// starts a new generation.
-const SAVE_EVERY: Duration = Duration::from_secs(60);
+const SAVE_EVERY: Duration = Duration::from_mins(1);
 
 /// The content of the state file, in JSON.
 #[derive(Debug, Clone, Copy, Default, Serialize, Deserialize)]

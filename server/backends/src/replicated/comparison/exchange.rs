@@ -27,7 +27,7 @@ const CALL_ATTEMPTS: u32 = 3;
 const AFTER_ERROR: Duration = Duration::from_millis(200);
 /// The times that a node gets to apply the marker, and to finish its scan.
 const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(30);
-const SCAN_TIMEOUT: Duration = Duration::from_secs(12 * 3600);
+const SCAN_TIMEOUT: Duration = Duration::from_hours(12);
 
 #[derive(Debug, Clone, Copy, Serialize, Deserialize)]
 struct DigestRequest {

@@ -20,7 +20,7 @@ const VERSION_POLL: Duration = Duration::from_millis(500);
 const FOLLOWER_DELAY: Duration = Duration::from_secs(1);
 const AFTER_ERROR: Duration = Duration::from_secs(1);
 /// The pauses between inconclusive attempts. The marker of a returning node ends one early.
-const RETRY: Backoff = Backoff::new(Duration::from_secs(2), Duration::from_secs(3600));
+const RETRY: Backoff = Backoff::new(Duration::from_secs(2), Duration::from_hours(1));
 
 enum Verdict {
     Verified,

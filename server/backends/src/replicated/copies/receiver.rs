@@ -24,7 +24,7 @@ use crate::sqlite::{Sqlite, backup, suffixed};
 const CALL_TIMEOUT: Duration = Duration::from_secs(20);
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// The time that a source gets to write its copy.
-const PREPARE_TIMEOUT: Duration = Duration::from_secs(3600);
+const PREPARE_TIMEOUT: Duration = Duration::from_hours(1);
 /// The number of attempts for one block, so that a broken connection does not restart the copy.
 const BLOCK_ATTEMPTS: u32 = 5;
 /// The number of blocks that are requested at a time. With one, a round trip of 150 ms would limit

@@ -33,7 +33,7 @@ use super::value::{InvalidRow, SqlRow, SqlValue};
 pub use numbering::ImportBorder;
 
 /// The time limit for one transaction, which may count or delete millions of rows.
-pub const TRANSACTION_TIMEOUT: Duration = Duration::from_secs(30 * 60);
+pub const TRANSACTION_TIMEOUT: Duration = Duration::from_mins(30);
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Converts a failure to an error for the operator.

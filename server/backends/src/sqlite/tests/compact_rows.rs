@@ -1,5 +1,7 @@
 //! Tests of read positions and attached notes, which earlier releases cannot read.
 
+use std::assert_matches;
+
 use meerkat_storage::pubsub::*;
 use xmpp_core::ns;
 
@@ -119,7 +121,7 @@ async fn reads_visit_only_the_items_that_they_need() {
             .readers
             .read(|_| Ok(connection::VM_STEPS.take()))
             .await;
-        assert!(matches!(steps, Ok(1..2_000)), "{read}: {steps:?}");
+        assert_matches!(steps, Ok(1..2_000), "{read}: {steps:?}");
     };
 
     contents(&store).await;

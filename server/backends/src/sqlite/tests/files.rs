@@ -1,5 +1,6 @@
 //! Tests of opening the file: permissions, locking, application id, schema version and integrity.
 
+use std::assert_matches;
 use std::os::unix::fs::PermissionsExt;
 
 use super::*;
@@ -95,10 +96,7 @@ async fn interrupted_upgrade_leaves_the_previous_schema() {
     })
     .await
     .map(|_| ());
-    assert!(
-        matches!(refused, Err(StoreError::OutOfSpace(_))),
-        "{refused:?}"
-    );
+    assert_matches!(refused, Err(StoreError::OutOfSpace(_)), "{refused:?}");
     assert_eq!(place.sql("PRAGMA user_version").await, 9);
     assert_eq!(
         place

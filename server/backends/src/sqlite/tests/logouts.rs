@@ -1,5 +1,7 @@
 //! Tests that logouts are written in batches, and that each gets its own result.
 
+use std::assert_matches;
+
 use super::*;
 
 #[tokio::test]
@@ -38,7 +40,7 @@ async fn concurrent_logouts_are_batched_and_each_recorded() {
     let (gone, there) = others
         .split_last()
         .expect("the result for the missing account");
-    assert!(matches!(gone, Err(StoreError::Conflict(_))), "{gone:?}");
+    assert_matches!(gone, Err(StoreError::Conflict(_)), "{gone:?}");
     assert!(
         there
             .iter()

@@ -1,6 +1,8 @@
 //! Measures roster changes in SQLite virtual machine steps, which are deterministic and increase
 //! with each row examined.
 
+use std::assert_matches;
+
 use meerkat_storage::subscription::SubscriptionType;
 
 use super::*;
@@ -56,8 +58,7 @@ async fn steps(contacts: u32, limits: RosterLimits) -> u64 {
             &mut Vec::new(),
             &mut events,
         );
-        assert!(
-            matches!(&done.expect("applied")[..], [Ok(WriteResult::Effects(effects, _))] if effects.len() > 1)
+        assert_matches!(&done.expect("applied")[..], [Ok(WriteResult::Effects(effects, _))] if effects.len() > 1
         );
     }
     VM_STEPS.get()

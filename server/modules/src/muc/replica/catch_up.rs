@@ -30,7 +30,7 @@ const BACKOFF: Backoff = Backoff::new(Duration::from_millis(2), Duration::from_m
 const PAGE: usize = 64;
 const READ_RETRY_DELAY: Duration = Duration::from_secs(1);
 /// How long a remote occupant's removal notice stays queued while its server is unreachable.
-const REMOTE_REMOVAL_TIMEOUT: Duration = Duration::from_secs(3_600);
+const REMOTE_REMOVAL_TIMEOUT: Duration = Duration::from_hours(1);
 /// A message delivered later than this gets a `<delay/>`.
 const DELAY_THRESHOLD: Millis = 2_000;
 

@@ -78,7 +78,7 @@ pub fn spawn(rooms: Arc<Rooms>, router: Arc<Router>, jid: BareJid) -> Arc<RoomIn
         invitations: Default::default(),
         cleared_avatars: Default::default(),
         presence_rate: RateLimit::per(PRESENCE_WINDOW),
-        invitation_rate: RateLimit::per(Duration::from_secs(60)),
+        invitation_rate: RateLimit::per(Duration::from_mins(1)),
         empty_since: Instant::now(),
     };
     Task::isolated("room").spawn(Box::new(room).run());

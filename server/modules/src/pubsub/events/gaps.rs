@@ -22,7 +22,7 @@ use super::{PubsubPeerMessage, Wire, other_cluster_nodes, send};
 use crate::pubsub::Pubsub;
 
 const WATCH_INTERVAL: Duration = Duration::from_secs(1);
-const SINGLE_NODE_WATCH_INTERVAL: Duration = Duration::from_secs(60);
+const SINGLE_NODE_WATCH_INTERVAL: Duration = Duration::from_mins(1);
 /// The read for a gap starts this long before the gap was detected.
 const GAP_LOOKBACK: Millis = 60_000;
 /// A gap is read a second time after this delay, because a commit may have been in progress.

@@ -25,7 +25,7 @@ const SANDBOX_HOSTS: [&str; 2] = [
     "api.development.push.apple.com",
 ];
 /// Limits the new connections and tokens that a persistent error, such as a wrong clock, can cause.
-const RESET_EVERY: Duration = Duration::from_secs(60);
+const RESET_EVERY: Duration = Duration::from_mins(1);
 
 pub struct Apns {
     settings: meerkat_config::Apns,

@@ -18,7 +18,7 @@ pub(super) const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
 /// Retry delays that Google requires: the minimum, and the delay after status 429 without
 /// `Retry-After`.
 const MIN_RETRY_DELAY: Duration = Duration::from_secs(10);
-const THROTTLED_RETRY: Duration = Duration::from_secs(60);
+const THROTTLED_RETRY: Duration = Duration::from_mins(1);
 const MAX_RESPONSE_BYTES: usize = 4_096;
 /// The maximum number of concurrent requests of one sender.
 const REQUESTS: usize = 1_024;

@@ -24,7 +24,7 @@ const SHORTEST_PAUSE: Duration = Duration::from_millis(20);
 const BUSY_PAUSE_FACTOR: u32 = 3;
 const LONGEST_BUSY_PAUSE: Duration = Duration::from_secs(15);
 /// Total time that a round waits for the database, or for space among the pending notifications.
-const TIMEOUT: Duration = Duration::from_secs(600);
+const TIMEOUT: Duration = Duration::from_mins(10);
 const RETRY: Duration = Duration::from_secs(1);
 
 pub struct Pace {

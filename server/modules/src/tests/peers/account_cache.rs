@@ -10,7 +10,7 @@ use tokio::time::{Instant, sleep};
 use super::{JULIET, ROMEO};
 use crate::testing::{TestCluster, TestServer, bare};
 
-const MINUTE: Duration = Duration::from_secs(60);
+const MINUTE: Duration = Duration::from_mins(1);
 
 /// Looks up Romeo every second for `time`, and returns how often the store was read.
 async fn reads_within(time: Duration, node: &TestServer) -> usize {

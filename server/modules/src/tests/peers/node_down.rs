@@ -1,5 +1,7 @@
 //! The effects on clients when nodes fail or are partitioned, are declared down, and return.
 
+use std::assert_matches;
+
 use cluster::{Entry, Events, LostSession, NodeId, Presence, SessionId};
 use meerkat_router::peers::Departure;
 use meerkat_router::session::{End, Session};
@@ -225,8 +227,7 @@ async fn partitioned_node_returns_with_its_sessions_and_both_sides_resync() {
     let early = juliet.received().await;
     let is_from_romeo = |stanza: &&String| stanza.contains("from='romeo@");
     let from_romeo = Vec::from_iter(early.iter().filter(is_from_romeo));
-    assert!(
-        matches!(from_romeo[..], [message] if message.contains("from behind")),
+    assert_matches!(from_romeo[..], [message] if message.contains("from behind"),
         "{early:?}"
     );
     cluster.network.heal();

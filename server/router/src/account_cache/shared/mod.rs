@@ -42,7 +42,7 @@ const RETRY_TIMEOUT: Duration = Duration::from_millis(250);
 const PAUSE: Duration = Duration::from_millis(10);
 /// Minimum time for which an account is not cached after an unfinished change: the changing node
 /// died, or the commit got no reply.
-const BEGUN_LIFETIME: Duration = Duration::from_secs(60);
+const BEGUN_LIFETIME: Duration = Duration::from_mins(1);
 /// Delay between attempts to repeat the begin of a change whose commit got no reply.
 const RETRY: Duration = Duration::from_millis(500);
 /// Maximum number of unanswered changes whose repeated begin has not reached the cache yet.

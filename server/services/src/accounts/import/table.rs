@@ -402,6 +402,8 @@ fn quoted(field: &str) -> String {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
 
     const CLEAN: &str = "romeo,localhost,art thou\njuliet,localhost,\"a,b;c\"\n";
@@ -569,7 +571,7 @@ mod tests {
             "\nhunter2;romeo@localhost",
         ] {
             let error = normalize_account_list(text.as_bytes()).unwrap_err();
-            assert!(matches!(error, TableError::Columns(1 | 2)), "{error:?}");
+            assert_matches!(error, TableError::Columns(1 | 2), "{error:?}");
             assert!(!error.to_string().contains("hunter2"));
         }
     }

@@ -21,9 +21,9 @@ use crate::events::removed::RemovalWatch;
 pub(super) const MAX_EVENTS: usize = 100;
 /// The maximum size of the events in a request. With the JSON around them, it is at most 1 MiB.
 pub(super) const MAX_EVENTS_BYTES: usize = (1 << 20) - 2 * MAX_EVENTS;
-pub(super) const RETRY: Backoff = Backoff::new(Duration::from_secs(1), Duration::from_secs(5 * 60));
+pub(super) const RETRY: Backoff = Backoff::new(Duration::from_secs(1), Duration::from_mins(5));
 /// The interval at which an unchanged error is logged again.
-const LOG_INTERVAL: Duration = Duration::from_secs(5 * 60);
+const LOG_INTERVAL: Duration = Duration::from_mins(5);
 
 /// The final response to a request.
 pub(super) enum Outcome {

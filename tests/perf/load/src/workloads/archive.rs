@@ -23,9 +23,9 @@ use crate::xmpp::scan;
 use crate::xmpp::session::Session;
 
 /// Timeout for one page.
-const TIMEOUT: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_mins(1);
 /// Timeout for filling the archives. A server may fsync each message.
-const FILLING: Duration = Duration::from_secs(600);
+const FILLING: Duration = Duration::from_mins(10);
 /// Delay before the first query, so that deferred writes can finish.
 const QUIET_PERIOD: Duration = Duration::from_secs(1);
 /// Messages in flight while the archives are filled.

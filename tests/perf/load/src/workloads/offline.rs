@@ -22,7 +22,7 @@ use crate::xmpp::login::LoginOptions;
 use crate::xmpp::session::Session;
 
 /// Timeout for the confirmation of one window of messages.
-const CONFIRM_TIMEOUT: Duration = Duration::from_secs(60);
+const CONFIRM_TIMEOUT: Duration = Duration::from_mins(1);
 /// Time to listen for duplicates after all messages have arrived.
 const DUPLICATES: Duration = Duration::from_millis(500);
 /// Delay before the recipients log in, so that deferred writes can finish.

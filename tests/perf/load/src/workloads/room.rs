@@ -22,7 +22,7 @@ use crate::xmpp::scan;
 use crate::xmpp::session::Session;
 
 const MUC: &str = "http://jabber.org/protocol/muc";
-const JOIN_TIMEOUT: Duration = Duration::from_secs(120);
+const JOIN_TIMEOUT: Duration = Duration::from_mins(2);
 
 #[derive(Args, Debug)]
 pub struct Room {

@@ -19,10 +19,10 @@ use crate::xmpp::session::Session;
 use crate::xmpp::wire::Outbox;
 
 /// Timeout for completing subscriptions that an earlier run left unfinished.
-const FINISH_TIMEOUT: Duration = Duration::from_secs(300);
+const FINISH_TIMEOUT: Duration = Duration::from_mins(5);
 /// Timeout for a roster request. A server that rewrites the whole roster for each subscription can
 /// be busy for a long time.
-const ROSTER_TIMEOUT: Duration = Duration::from_secs(120);
+const ROSTER_TIMEOUT: Duration = Duration::from_mins(2);
 /// Time without any approval after which the tool stops waiting.
 const STILL: Duration = Duration::from_secs(10);
 /// Time spent answering requests before the rosters are checked again.

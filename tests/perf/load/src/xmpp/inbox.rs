@@ -217,6 +217,8 @@ pub fn tag_end(bytes: &[u8]) -> Option<usize> {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
 
     const STREAM: &str = "<?xml version='1.0'?><stream:stream id='1>2' from=\"a\">\
@@ -299,6 +301,6 @@ mod tests {
             }
             Err(error) => Some(error),
         });
-        assert!(matches!(refused, Some(LoadError::Framing(_))));
+        assert_matches!(refused, Some(LoadError::Framing(_)));
     }
 }

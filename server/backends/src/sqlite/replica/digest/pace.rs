@@ -17,7 +17,7 @@ const ROW_BYTES: usize = 1 << 10;
 /// Limits a throttled scan to about 25,000 rows or 25 MiB per second.
 const PAUSE: Duration = Duration::from_millis(10);
 /// After this time, or once the WAL is long, finishing matters more than throttling.
-const MAX_THROTTLED: Duration = Duration::from_secs(3600);
+const MAX_THROTTLED: Duration = Duration::from_hours(1);
 const LONG_WAL_BYTES: u64 = 64 << 20;
 /// A scan ends when the WAL exceeds both this and the size of the database.
 const MAX_WAL_BYTES: u64 = 1 << 30;
@@ -113,6 +113,8 @@ impl Pace {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
 
     fn pause_after_slice(pace: &Pace) -> Duration {
@@ -134,10 +136,10 @@ mod tests {
         demand.renew(ScanSpeed::Throttled);
         assert_eq!(pause_after_slice(&pace), Duration::ZERO);
         let ended = pace.pause_at(Instant::now() + 2 * ABANDONED_AFTER);
-        assert!(matches!(ended, Err(ScanError::Abandoned)));
+        assert_matches!(ended, Err(ScanError::Abandoned));
         drop(caller);
         let ended = pace.after_row(SLICE_BYTES);
-        assert!(matches!(ended, Err(ScanError::Abandoned)));
+        assert_matches!(ended, Err(ScanError::Abandoned));
     }
 
     #[test]
@@ -154,6 +156,6 @@ mod tests {
         assert_eq!(pause_after_slice(&pace), Duration::ZERO);
         wal.set_len(MAX_WAL_BYTES + 1).expect("a sparse file");
         let ended = pace.after_row(SLICE_BYTES);
-        assert!(matches!(ended, Err(ScanError::WalTooLarge)));
+        assert_matches!(ended, Err(ScanError::WalTooLarge));
     }
 }

@@ -19,7 +19,7 @@ use crate::account_cache::Accounts;
 use service::{ConnectionState, Entry, Service, Wire};
 
 const STATEMENT: Duration = Duration::from_secs(10);
-const LIFETIME: Duration = Duration::from_secs(60);
+const LIFETIME: Duration = Duration::from_mins(1);
 
 /// Nodes that share a store and a cache, and an account whose block list only grows.
 struct Fixture {
