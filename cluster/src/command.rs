@@ -180,24 +180,12 @@ impl Batch {
         }
     }
 
-    /// The former name of [`Self::version_announcement`].
-    #[deprecated(note = "renamed to `version_announcement`")]
-    pub fn telling(node: NodeId, reads: u8) -> Batch {
-        Batch::version_announcement(node, reads)
-    }
-
     /// Returns the announced version if this batch was created by [`Batch::version_announcement`].
     pub fn announced_version(&self) -> Option<u8> {
         let is_announcement = self.number == 0 && self.commands.is_empty();
         u8::try_from(self.boot.0)
             .ok()
             .filter(|version| is_announcement && *version > 0)
-    }
-
-    /// The former name of [`Self::announced_version`].
-    #[deprecated(note = "renamed to `announced_version`")]
-    pub fn told_version(&self) -> Option<u8> {
-        self.announced_version()
     }
 
     /// Encodes the batch. `version` is the cluster version, or the new version if the batch raises

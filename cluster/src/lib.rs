@@ -129,12 +129,6 @@ impl Since {
             .iter()
             .fold(0, |position, byte| position << 8 | u64::from(*byte))
     }
-
-    /// The former name of [`Self::position`].
-    #[deprecated(note = "renamed to `position`")]
-    pub fn place(self) -> u64 {
-        self.position()
-    }
 }
 
 impl std::fmt::Debug for Since {

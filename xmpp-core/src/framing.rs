@@ -67,12 +67,6 @@ impl<'a> Piece<'a> {
             _ => [name, b" xmlns='jabber:client'", rest],
         }
     }
-
-    /// The former name of [`Self::standalone`].
-    #[deprecated(note = "renamed to `standalone`")]
-    pub fn standing_alone(self) -> [&'a [u8]; 3] {
-        self.standalone()
-    }
 }
 
 fn element_length(bytes: &[u8]) -> Option<usize> {

@@ -286,16 +286,6 @@ impl Member {
         })
     }
 
-    /// Like [`Member::create_cluster`], but returns the error as text.
-    #[deprecated(note = "use `create_cluster`, which returns a `BootstrapError`")]
-    pub fn bootstrap(&self) -> Fut<'_, Result<(), String>> {
-        Box::pin(async {
-            self.create_cluster()
-                .await
-                .map_err(|error| error.to_string())
-        })
-    }
-
     /// Raises the cluster version to the newest that all members support, and returns it.
     pub fn upgrade(&self, limit: Duration) -> Fut<'_, Result<u8, UpgradeError>> {
         Box::pin(upgrade::upgrade(&self.inner, limit))

@@ -25,10 +25,6 @@ pub struct NetworkConditions {
     pub lost_per_mille: u64,
 }
 
-/// The former name of [`NetworkConditions`].
-#[deprecated(note = "renamed to `NetworkConditions`")]
-pub type Weather = NetworkConditions;
-
 impl NetworkConditions {
     /// Returns conditions with no loss and a delay of 0.1 to 1 ms.
     pub fn reliable() -> NetworkConditions {
@@ -36,12 +32,6 @@ impl NetworkConditions {
             delay: Duration::from_micros(100)..Duration::from_millis(1),
             lost_per_mille: 0,
         }
-    }
-
-    /// The former name of [`Self::reliable`].
-    #[deprecated(note = "renamed to `reliable`")]
-    pub fn calm() -> NetworkConditions {
-        NetworkConditions::reliable()
     }
 }
 
@@ -144,12 +134,6 @@ impl MemoryNetwork {
     /// Sets the delay and loss rate for subsequent traffic.
     pub fn set_conditions(&self, conditions: NetworkConditions) {
         self.inner.lock().conditions = conditions;
-    }
-
-    /// The former name of [`Self::set_conditions`].
-    #[deprecated(note = "renamed to `set_conditions`")]
-    pub fn set_weather(&self, conditions: NetworkConditions) {
-        self.set_conditions(conditions);
     }
 
     /// Blocks traffic in one direction.

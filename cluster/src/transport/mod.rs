@@ -11,8 +11,6 @@ use std::time::Duration;
 
 use bytes::Bytes;
 
-#[allow(deprecated)]
-pub use memory::Weather;
 pub use memory::{MemoryNetwork, MemoryTransport, NetworkConditions};
 pub use memory_messages::MemoryMessageSender;
 

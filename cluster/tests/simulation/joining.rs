@@ -30,9 +30,6 @@ fn cluster_cannot_be_created_twice() {
         let member = sim.member(1);
         let error = member.create_cluster().await.unwrap_err();
         assert_matches!(error, BootstrapError::AlreadyInitialized(_), "{error}");
-        #[expect(deprecated, reason = "the former interface must keep working")]
-        let again: Result<(), String> = member.bootstrap().await;
-        assert!(again.is_err());
         sim
     });
 }

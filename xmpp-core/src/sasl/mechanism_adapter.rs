@@ -15,10 +15,6 @@ pub struct MechanismAdapter<L, C> {
     chance: C,
 }
 
-/// The former name of [`MechanismAdapter`].
-#[deprecated(note = "renamed to `MechanismAdapter`")]
-pub type InHand<L, C> = MechanismAdapter<L, C>;
-
 impl<L, C> MechanismAdapter<L, C>
 where
     L: FnMut(&str) -> ScramSecret,

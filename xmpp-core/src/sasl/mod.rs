@@ -26,8 +26,6 @@ pub use error::{AuthError, SaslFailure};
 pub use exchange::{Exchange, PasswordCheck, Step};
 pub use hash::ScramHash;
 pub use hashed_token::TokenProof;
-#[allow(deprecated)]
-pub use mechanism_adapter::InHand;
 pub use mechanism_adapter::MechanismAdapter;
 pub use offer::{Channel, Credentials, Offer};
 pub use plain::Password;
