@@ -6,7 +6,6 @@ mod admin_data;
 mod app_data;
 mod imported_data;
 mod killed_cluster;
-mod log_filters;
 mod names;
 mod other_servers;
 mod recorded;

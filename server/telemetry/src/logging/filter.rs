@@ -7,13 +7,10 @@ use tracing::{Metadata, Subscriber};
 use tracing_subscriber::Layer;
 use tracing_subscriber::layer::Context;
 
-use super::former_targets::current_and_former;
+/// The prefixes of Meerkat's own targets.
+const OWN: [&str; 3] = ["server", "xmpp_core", "cluster"];
 
-/// The targets of Meerkat's own code. `server` also matches the `meerkat_*` crates, through their
-/// former targets.
-pub(super) const OWN: &[&str] = &["server", "xmpp_core", "cluster"];
-
-/// The log level of each target. The longest prefix of its current or a former name applies.
+/// The log level of each target. The longest matching prefix applies.
 #[derive(Debug)]
 pub struct TargetFilter {
     default: LevelFilter,
@@ -51,11 +48,10 @@ impl TargetFilter {
     }
 
     /// Returns the most verbose level that is logged for a target.
-    pub fn level(&self, target: &str) -> LevelFilter {
-        let names = current_and_former(target);
+    fn level(&self, target: &str) -> LevelFilter {
         self.prefixes
             .iter()
-            .filter(|(prefix, _)| names.iter().any(|name| name.starts_with(prefix)))
+            .filter(|(prefix, _)| has_prefix(target, prefix))
             .max_by_key(|(prefix, _)| prefix.len())
             .map_or(self.default, |(_, level)| *level)
     }
@@ -88,6 +84,16 @@ impl<S: Subscriber> Layer<S> for TargetFilter {
     }
 }
 
+/// Returns whether a target belongs to Meerkat, and not to a library.
+pub fn is_own(target: &str) -> bool {
+    OWN.iter().any(|prefix| has_prefix(target, prefix))
+}
+
+/// `server` also stands for all `meerkat*` targets (docs/operate/logging.md).
+fn has_prefix(target: &str, prefix: &str) -> bool {
+    target.starts_with(prefix) || (prefix == "server" && target.starts_with("meerkat"))
+}
+
 fn level_filter(level: LogLevel) -> LevelFilter {
     match level {
         LogLevel::None => LevelFilter::OFF,
@@ -102,6 +108,7 @@ fn level_filter(level: LogLevel) -> LevelFilter {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::logging::recent::AUDIT_TARGET;
 
     fn level(filters: &[&str], target: &str) -> LevelFilter {
         let filters: Vec<LogFilter> = filters.iter().map(|text| text.parse().unwrap()).collect();
@@ -109,41 +116,26 @@ mod tests {
     }
 
     #[test]
-    fn current_and_former_names_select_the_same_module() {
-        for filter in [
-            "server=debug",
-            "server::c2s=debug",
-            "meerkat=debug",
-            "meerkat_transport::c2s=debug",
-        ] {
-            assert_eq!(
-                level(&[filter], "meerkat_transport::c2s::reader"),
-                LevelFilter::DEBUG,
-                "{filter}"
-            );
+    fn server_selects_every_crate_of_the_server() {
+        for target in ["server::daemon", "meerkat_transport::c2s::reader"] {
+            assert_eq!(level(&[], target), LevelFilter::INFO);
+            assert_eq!(level(&["server=debug"], target), LevelFilter::DEBUG);
         }
-        assert_eq!(
-            level(&["server::c2s=debug"], "meerkat_transport::s2s"),
-            LevelFilter::INFO
-        );
+        for target in ["cluster::raft", "xmpp_core::sasl"] {
+            assert_eq!(level(&["server=debug"], target), LevelFilter::INFO);
+        }
     }
 
     #[test]
-    fn a_former_name_does_not_select_modules_that_moved_below_it() {
-        let filters = ["server::router=debug"];
-        assert_eq!(
-            level(&filters, "meerkat_router::commit"),
-            LevelFilter::DEBUG
-        );
-        assert_eq!(
-            level(&filters, "meerkat_router::account_cache::shared"),
-            LevelFilter::INFO
-        );
+    fn audit_records_have_the_documented_prefix() {
+        let filters = ["server=warn", "server::admin::audit=info"];
+        assert_eq!(level(&filters, AUDIT_TARGET), LevelFilter::INFO);
+        assert_eq!(level(&filters, "meerkat_admin::socket"), LevelFilter::WARN);
     }
 
     #[test]
     fn the_longest_prefix_applies() {
-        let filters = ["server::plugins::postgres=trace", "server=error"];
+        let filters = ["meerkat_backends::postgres=trace", "server=error"];
         assert_eq!(
             level(&filters, "meerkat_backends::postgres::writer"),
             LevelFilter::TRACE

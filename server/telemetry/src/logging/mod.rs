@@ -5,7 +5,6 @@
 
 mod addresses;
 mod filter;
-mod former_targets;
 pub mod recent;
 
 use std::io::{self, IsTerminal};
@@ -19,7 +18,7 @@ use tracing_subscriber::util::SubscriberInitExt;
 use tracing_subscriber::{Layer, reload};
 
 use addresses::{AddressPolicy, RedactedOutput};
-pub use filter::TargetFilter;
+use filter::TargetFilter;
 
 /// The handle that changes log levels at run time. It is shared by reference.
 #[derive(Debug)]
@@ -159,8 +158,8 @@ mod tests {
     }
 
     fn log_samples() {
-        tracing::info!(target: "server::c2s", "server info");
-        tracing::debug!(target: "server::c2s", "server debug");
+        tracing::info!(target: "meerkat_transport::c2s", "server info");
+        tracing::debug!(target: "meerkat_transport::c2s", "server debug");
         tracing::warn!(target: "hyper::proto", "library warning");
         tracing::info!(target: "hyper::proto", "library info");
     }
@@ -200,7 +199,7 @@ mod tests {
     fn filters_apply_to_individual_targets() {
         let log_filters = vec![
             "hyper=info".parse().unwrap(),
-            "server::c2s=error".parse().unwrap(),
+            "meerkat_transport::c2s=error".parse().unwrap(),
         ];
         let general = General {
             log_filters,

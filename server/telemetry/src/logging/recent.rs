@@ -16,7 +16,7 @@ use tracing_subscriber::Layer;
 use tracing_subscriber::layer::Context;
 
 use super::addresses::{self, AddressPolicy};
-use super::filter::OWN;
+use super::filter::is_own;
 
 /// The target of audit records. They have their own log, and a backend's sends would displace all
 /// other lines within a second.
@@ -117,8 +117,7 @@ impl<S: Subscriber> Layer<S> for RecentLines {
             _ => return,
         };
         let target = event.metadata().target();
-        let is_own = target.starts_with("meerkat") || OWN.iter().any(|own| target.starts_with(own));
-        if !is_own || target == AUDIT_TARGET {
+        if !is_own(target) || target == AUDIT_TARGET {
             return;
         }
         let mut message = LineWriter::default();
