@@ -43,7 +43,7 @@ fn room_is_created_configured_moderated_and_destroyed() {
     assert!(
         muc("getRoomConfig")
             .done()
-            .contains("enablearchiving=0\nenablelogging=0\n")
+            .contains("enablearchiving=1\nenablelogging=0\n")
     );
     muc("changeRoomConfiguration --set enablelogging=1 --set enablearchiving=0").done();
     assert!(

@@ -171,19 +171,6 @@ impl ConfigForm {
                 .filter(|text| !text.is_empty());
             form.push(forms::field(type_, var, "").children(values.map(forms::value)));
         }
-        // Existing scripts enable or disable archiving with `enablelogging`.
-        let [logging, archiving] = [
-            "muc#roomconfig_enablelogging",
-            "muc#roomconfig_enablearchiving",
-        ];
-        if let (Some(values), None) = (
-            Submitted(&form).values(logging),
-            Submitted(&form).values(archiving),
-        ) {
-            form.push(
-                forms::field("boolean", archiving, "").children(values.iter().map(forms::value)),
-            );
-        }
         Ok(form)
     }
 }
