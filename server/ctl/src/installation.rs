@@ -192,14 +192,11 @@ impl Installation {
         else {
             return Ok(Some(socket));
         };
-        // An earlier release does not report its database.
-        let Some(used) = server.database.clone() else {
-            return Ok(Some(socket));
-        };
+        let used = server.database.clone();
         let backend = meerkat_backends::backend(&config, &data_dir);
         let configured = backend.place();
         // PostgreSQL's place omits the role, so a migration may use another one.
-        let is_same_store = server.store == Some(config.storage.main.to_string())
+        let is_same_store = server.store == config.storage.main.to_string()
             && if backend.is_local_file() {
                 let file = self.local_path(server, Path::new(&used));
                 file.is_none_or(|file| is_same(&file, Path::new(&configured)))
@@ -380,7 +377,7 @@ fn configured_data_dir(place: &ConfigArgs) -> Option<PathBuf> {
 /// Returns the server's configuration file, unless the server sees another file system, as it does
 /// in a container.
 fn visible_config(server: &Status, socket: &Path) -> Option<PathBuf> {
-    let file = PathBuf::from(server.config_file.as_ref()?);
+    let file = PathBuf::from(&server.config_file);
     is_socket_of(socket, Path::new(&server.data_dir)).then_some(file)
 }
 

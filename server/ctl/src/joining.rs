@@ -143,10 +143,9 @@ fn progress_of(mut status: Status) -> Result<Progress, JoinError> {
     }
     status.conditions.retain(|line| !line.ends_with(": good"));
     let unmet = status.conditions.join(", ");
-    let state = status.cluster.map(|report| report.state);
-    match state.as_deref() {
-        Some("alone") => Err(JoinError::Standalone),
-        Some("out" | "refused") => Err(JoinError::NotMember(unmet)),
+    match status.cluster.state.as_str() {
+        "alone" => Err(JoinError::Standalone),
+        "out" | "refused" => Err(JoinError::NotMember(unmet)),
         _ if status.ready => Ok(Progress::Ready(status.node)),
         _ => Ok(Progress::Waiting(format!(
             "the server is not ready: {unmet}"

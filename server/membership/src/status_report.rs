@@ -28,7 +28,6 @@ pub struct NodeReport {
     pub state: String,
     /// Whether the node's process responds. A node that is `down` and running is starting, or is
     /// out of service.
-    #[serde(default)]
     pub running: bool,
     pub sessions: u64,
     /// The software version; `None` if it is unknown. Releases 0.1 to 0.4 all report 0.1.0.
@@ -80,13 +79,10 @@ pub struct ClusterReport {
     pub queued_messages: u64,
     pub queued_bytes: u64,
     /// The wire version used between nodes; `None` while this node is not a member.
-    #[serde(default)]
     pub cluster_version: Option<u8>,
     /// The members, each with the newest wire version that it reads.
-    #[serde(default)]
     pub members: Vec<MemberReport>,
     /// The reasons why the cluster version cannot be raised yet. Set only by `cluster status`.
-    #[serde(default)]
     pub upgrade_waits_for: Vec<String>,
     /// Advice on restoring logins when there is no quorum. Set only by `cluster status`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -95,13 +91,11 @@ pub struct ClusterReport {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub missing_uploads: Option<u64>,
     /// Milliseconds by which this node is behind the committed log.
-    #[serde(default)]
     pub lag_ms: u64,
     /// The reason why this node serves no clients at the moment. Set only by `cluster status`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub out_of_service: Option<String>,
     /// The links to the other nodes that are up. Set only by `cluster status`.
-    #[serde(default)]
     pub links: Vec<LinkReport>,
 }
 

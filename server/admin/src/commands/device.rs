@@ -56,7 +56,6 @@ struct DeviceEntry {
     /// Whether the device has logged in with the password.
     password: bool,
     /// The push services that the device has enabled.
-    #[serde(default)]
     push: Vec<String>,
 }
 

@@ -46,7 +46,6 @@ struct EventsStatus {
     dropped: u64,
     lost: u64,
     /// Kafka, if it is configured, followed by the webhooks.
-    #[serde(default)]
     sinks: Vec<EventSink>,
 }
 

@@ -79,7 +79,6 @@ enum Edit {
 #[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 struct SpamChange {
     /// Whether the block also holds for the users and rooms that know the sender.
-    #[serde(default)]
     hard: bool,
     message: String,
 }
@@ -94,7 +93,6 @@ struct SpamEntry {
     /// True for an exception, false for a block.
     allowed: bool,
     /// Whether the block also holds for the users and rooms that know the sender.
-    #[serde(default)]
     hard: bool,
     added: String,
 }
@@ -105,13 +103,11 @@ struct SpamEntry {
 struct SpamStanding {
     blocked: bool,
     /// Whether the block also holds for the users and rooms that know the sender.
-    #[serde(default)]
     hard: bool,
     /// The list that blocks the sender: `operator`, a file, or `SERVICE/NODE`.
     list: Option<String>,
     message: String,
     /// The message, followed by the kind of block.
-    #[serde(default)]
     summary: String,
 }
 

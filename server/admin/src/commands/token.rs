@@ -122,7 +122,7 @@ struct TokenEntry {
     expired: bool,
     /// The time of the token's last command, or null if none is recorded. A command on another node
     /// appears within a minute.
-    #[serde(default, rename = "lastUsed")]
+    #[serde(rename = "lastUsed")]
     last_used: Option<String>,
     /// Whether a restore has suspended the token.
     #[serde(default)]

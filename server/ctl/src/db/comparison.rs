@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
+use meerkat_admin::AdminCommand;
 use meerkat_admin::commands::server::{Comparison, ServerCommand};
-use meerkat_admin::{AdminCommand, Code};
 
 use crate::connection::{Connection, decode};
 use crate::failure::Failure;
@@ -16,10 +16,6 @@ pub fn compare(nodes: Vec<String>, socket: Option<&Path>) -> Option<Comparison> 
     let comparison = match socket.map(request) {
         None => Comparison::impossible(nodes, "the running server uses another database"),
         Some(Ok(comparison)) => comparison,
-        Some(Err(Failure::Refused(refusal))) if refusal.code == Code::BadRequest => {
-            let reason = "this server runs an earlier release, which cannot compare copies: upgrade all nodes";
-            Comparison::impossible(nodes, reason)
-        }
         Some(Err(failure)) => Comparison::impossible(nodes, &failure.to_string()),
     };
     (comparison.members() > 1 || !comparison.faults().is_empty()).then_some(comparison)

@@ -7,7 +7,6 @@ use std::time::Duration;
 
 use meerkat_admin::commands::cluster::Bootstrap;
 use meerkat_admin::commands::server::ServerCommand;
-use meerkat_admin::socket::protocol::Line;
 use meerkat_admin::{AdminCommand, Code, Refusal};
 
 use crate::connection::Connection;
@@ -43,40 +42,25 @@ fn finish_by_server(socket: &Path) -> Result<bool, Failure> {
     let Ok(mut connection) = Connection::open(socket) else {
         return Ok(false);
     };
-    connection.send(&AdminCommand::Server(ServerCommand::FinishUpgrade {}))?;
-    match connection.next()? {
-        Line::Refused(Refusal {
-            code: Code::BadRequest,
-            ..
-        }) => {
-            let why = "the running server is an earlier release, which cannot use the database once the upgrade is finished: upgrade the server first";
-            Err(Failure::Refused(Refusal::new(Code::Unavailable, why)))
-        }
-        Line::Refused(refusal) => Err(Failure::Refused(refusal)),
-        Line::Done(_) | Line::Item(_) | Line::End(_) => Ok(true),
-    }
+    connection.request(&AdminCommand::Server(ServerCommand::FinishUpgrade {}))?;
+    Ok(true)
 }
 
 /// Has a running server flush its acknowledgements, which reach the database with a short delay, so
-/// that the backup includes them. An earlier release lacks this command, so its backup may list the
-/// most recently delivered messages as pending.
+/// that the backup includes them.
 fn flush_server(socket: &Path) -> Result<(), Failure> {
     let Ok(mut connection) = Connection::open(socket) else {
         return Ok(());
     };
-    connection.send(&AdminCommand::Server(ServerCommand::Flush {}))?;
-    match connection.next()? {
+    match connection.request(&AdminCommand::Server(ServerCommand::Flush {})) {
         // The file may be outdated, which a scheduled backup must not hide.
-        Line::Refused(refusal) if refusal.code == Code::Unavailable => {
+        Err(Failure::Refused(refusal)) if refusal.code == Code::Unavailable => {
             let why = format!(
                 "{refusal}\nto back up this node's SQLite file as it is, stop the node first (`meerkatctl stop`)"
             );
             Err(Failure::Refused(Refusal::new(Code::Unavailable, why)))
         }
-        Line::Refused(refusal) if refusal.code != Code::BadRequest => {
-            Err(Failure::Refused(refusal))
-        }
-        _ => Ok(()),
+        flushed => flushed.map(drop),
     }
 }
 

@@ -11,7 +11,6 @@ use meerkat_admin::commands::account::AccountCommand;
 use meerkat_admin::commands::account::portable::{
     ExportDialect, ExportDomain, ExportEvent, ExportSummary,
 };
-use meerkat_admin::commands::shared::args::ONLY_DOMAIN;
 use meerkat_admin::socket::protocol::Line;
 use meerkat_sources::xep0227::{NAMESPACE, XINCLUDE};
 use serde_json::json;
@@ -49,10 +48,7 @@ pub(super) fn run(
         return Err(ResponseError::Unexpected.into());
     };
     let mut files = ExportDirectory::create(directory)?;
-    let mut summary = receive(&mut connection, &mut files, total)?;
-    if request.domain != ONLY_DOMAIN {
-        summary.domain.clone_from(&request.domain);
-    }
+    let summary = receive(&mut connection, &mut files, total)?;
     let mut index = None;
     if request.dialect == Some(ExportDialect::Ejabberd) {
         let xml = index_of(files.names());

@@ -80,11 +80,7 @@ impl<'a> LocalServer<'a> {
 
     /// Returns the configuration file that the server reads at start-up.
     pub fn config_file(&self, options: &Options) -> PathBuf {
-        if let Some(file) = self
-            .running
-            .as_ref()
-            .and_then(|status| status.config_file.as_ref())
-        {
+        if let Some(file) = self.running.as_ref().map(|status| &status.config_file) {
             // The operator has deleted the package's file to start over.
             let is_deleted = !may_exist(Path::new(file)) && has_unit(&options.place);
             return if is_deleted {
@@ -122,7 +118,7 @@ impl<'a> LocalServer<'a> {
             has_unit: has_unit(&options.place),
             pid: status.map(|status| status.pid),
             data_dir: status.map(|status| PathBuf::from(&status.data_dir)),
-            store: status.and_then(|status| status.store.as_ref()?.parse().ok()),
+            store: status.and_then(|status| status.store.parse().ok()),
             own_ports: own.filter_map(|listener| port(&listener.address)).collect(),
             established_https_port: https.and_then(|listener| port(&listener.address)),
             with_turn: !options.no_turn && (self.runs_turn() || !is_turn_port_taken()),

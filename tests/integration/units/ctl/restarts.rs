@@ -29,10 +29,18 @@ fn serve(folder: &TempDir, responses: Vec<Line>) -> PathBuf {
 }
 
 fn ready(node: &str, status_code: &str) -> Line {
+    let cluster = serde_json::json!({
+        "node": node, "state": "up", "quorum": true, "voters": 1, "nodes": 1, "nodesUp": 1,
+        "term": 1, "log": 1, "applied": 1, "snapshot": 0, "leaderChanges": 0, "elections": 0,
+        "queuedParcels": 0, "queuedBytes": 0, "members": [], "upgradeWaitsFor": [], "lagMs": 0,
+        "links": [],
+    });
     Line::Done(serde_json::json!({
         "statusCode": status_code, "message": "", "version": "", "node": node,
-        "pid": std::process::id(), "uptime": 0, "hosts": [], "dataDir": "", "clients": [],
-        "metrics": [], "sessions": 0, "ready": true, "conditions": [],
+        "pid": std::process::id(), "uptime": 0, "hosts": [], "dataDir": "", "configFile": "",
+        "store": "", "database": "", "clients": [], "http": [], "servers": [], "components": [],
+        "admin": [], "metrics": [], "sessions": 0, "ready": true, "conditions": [],
+        "cluster": cluster,
     }))
 }
 

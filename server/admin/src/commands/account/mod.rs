@@ -267,8 +267,7 @@ pub struct ImportUsers {
     /// Line number (from 1) at which this batch starts in the file.
     #[arg(skip)]
     pub first_line: usize,
-    /// Whether the rows contain SCRAM credentials. Omitted when false, so that older servers accept
-    /// the request.
+    /// Whether the rows contain SCRAM credentials.
     #[arg(skip)]
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_keys: bool,

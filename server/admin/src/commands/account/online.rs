@@ -30,7 +30,6 @@ pub struct Announce {
 #[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub(super) struct Announcement {
     /// The `id` of every recipient's copy.
-    #[serde(default)]
     id: String,
     recipients: u64,
     message: String,

@@ -70,9 +70,7 @@ struct EndedAccess {
     push_registrations: u64,
     invitations: u64,
     upload_slots: u64,
-    #[serde(default)]
     app_passwords: u64,
-    #[serde(default)]
     browser_sessions: u64,
 }
 

@@ -127,10 +127,8 @@ struct DomainReport {
     /// A description of the certificate stored with the domain.
     certificate: Option<String>,
     /// The domain of the MUC service, also if it is disabled.
-    #[serde(default)]
     muc_domain: String,
     /// The domain of the MUC Light service, also if it is disabled.
-    #[serde(default)]
     muc_light_domain: String,
 }
 

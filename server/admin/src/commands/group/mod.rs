@@ -203,10 +203,8 @@ pub struct GroupEntry {
     /// Whether all accounts of the domain are members.
     everyone: bool,
     /// Whether each account that an operator creates or invites is added.
-    #[serde(default)]
     invited: bool,
     /// Whether the name and the members come from the directory.
-    #[serde(default)]
     directory: bool,
     /// The number of members.
     size: u64,

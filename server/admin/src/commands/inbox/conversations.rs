@@ -86,10 +86,8 @@ pub(super) struct ConversationEntry {
     /// `chat`, `muc` or `muc_light`.
     kind: String,
     /// The name of a room, which may be empty; `null` for a chat.
-    #[serde(default)]
     name: Option<String>,
     /// All configuration fields of a MUC Light room, including the custom ones, ordered by key.
-    #[serde(default)]
     options: Vec<RoomOption>,
     /// The number of unread messages. In a room, it stops at 100.
     unread: u64,
@@ -117,7 +115,6 @@ struct ConversationMessage {
     /// The current text, unless the message has none or was removed.
     body: Option<String>,
     /// The current content, as `message list` shows it. Its `body` has no fallback text.
-    #[serde(default)]
     content: MessageContent,
     timestamp: String,
     edited: bool,
@@ -341,7 +338,7 @@ fn describe(
     }
 }
 
-/// A cursor is the time and the ID of a last message. Only earlier releases order by the time.
+/// A cursor is the time and the ID of a last message. Only the ID determines the order.
 fn parse_cursor(text: &str) -> Result<MessageId, Refusal> {
     let parts = text.split_once('-');
     let cursor = parts

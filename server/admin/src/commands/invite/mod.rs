@@ -118,7 +118,6 @@ pub(super) const RULES: &[Rule] = &[
 #[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub struct NewInvite {
     /// The ID for `invite revoke` and `invite replace`.
-    #[serde(default)]
     id: String,
     pub uri: SecretField,
     /// The URL of the landing page, if there is an HTTP listener.
@@ -152,10 +151,9 @@ pub struct InviteEntry {
     expires: String,
     uses: u32,
     /// The groups that the new accounts join.
-    #[serde(default)]
     groups: Vec<String>,
     /// Whether this is a password reset link for the account `username`.
-    #[serde(default, rename = "resetsPassword")]
+    #[serde(rename = "resetsPassword")]
     resets_password: bool,
     /// The creator's note. Omitted if there is none.
     #[serde(default, skip_serializing_if = "Option::is_none")]

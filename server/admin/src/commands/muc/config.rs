@@ -48,7 +48,6 @@ pub(super) struct ChangedConfig {
     #[serde(flatten)]
     named: NamedConfig,
     /// The keys of the argument `config` whose values are not supported and had no effect.
-    #[serde(default)]
     ignored: Vec<String>,
     #[serde(flatten)]
     missing: MissingAccounts,

@@ -65,9 +65,9 @@ struct InitialAffiliation {
 }
 
 /// The result of `createInstantRoom`.
-#[derive(Default, Serialize, Deserialize)]
+#[derive(Serialize, Deserialize)]
 #[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
-#[serde(default, rename_all = "camelCase")]
+#[serde(rename_all = "camelCase")]
 pub(super) struct CreatedRoom {
     jid: String,
     /// The room's name, or the local part of its JID if it has none.

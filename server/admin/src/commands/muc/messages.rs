@@ -53,7 +53,6 @@ struct RoomMessage {
     /// The message as XML. Its `muc#user` element has the sender's real JID.
     stanza: String,
     /// The `id` attribute, or empty.
-    #[serde(default)]
     id: String,
     /// The text of `<body/>`, if the message has one.
     body: Option<String>,

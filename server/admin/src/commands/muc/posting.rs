@@ -20,7 +20,6 @@ pub struct RoomSendResult {
     /// The room.
     jid: String,
     /// The message's `id`.
-    #[serde(default)]
     pub id: String,
     /// The message's ID in the room (XEP-0359), or in its sender's archive if it is private.
     #[serde(rename = "stanzaId", default, skip_serializing_if = "Option::is_none")]

@@ -13,7 +13,7 @@ use crate::commands::cluster;
 use crate::commands::shared::text::{duration, row};
 use crate::{Admin, Refusal};
 
-/// The result of `status`. Earlier releases omit the fields that have a default.
+/// The result of `status`.
 #[derive(Serialize, Deserialize)]
 #[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 #[serde(rename_all = "camelCase")]
@@ -29,23 +29,16 @@ pub struct Status {
     pub hosts: Vec<String>,
     pub data_dir: String,
     /// The file that a restart would read; it need not exist.
-    #[serde(default)]
-    pub config_file: Option<String>,
+    pub config_file: String,
     /// The main store in use, as in `storage.main`.
-    #[serde(default)]
-    pub store: Option<String>,
+    pub store: String,
     /// The path of the SQLite file, or the name and hosts of the PostgreSQL database.
-    #[serde(default)]
-    pub database: Option<String>,
+    pub database: String,
     pub clients: Vec<ListenerStatus>,
-    #[serde(default)]
     pub http: Vec<ListenerStatus>,
-    #[serde(default)]
     pub servers: Vec<ListenerStatus>,
-    #[serde(default)]
     pub components: Vec<String>,
     /// The listeners of the admin API.
-    #[serde(default)]
     pub admin: Vec<ListenerStatus>,
     pub metrics: Vec<String>,
     pub sessions: usize,
@@ -57,8 +50,7 @@ pub struct Status {
     /// The readiness conditions, one line each, such as `store: good`.
     pub conditions: Vec<String>,
     /// The cluster status; also present for a single node.
-    #[serde(default)]
-    pub cluster: Option<ClusterReport>,
+    pub cluster: ClusterReport,
 }
 
 /// The memory budget and its use.
@@ -117,10 +109,8 @@ impl fmt::Display for Status {
             let address = format_address(address, local_address);
             row(f, "metrics", format!("http://{address}/metrics"))?;
         }
-        if let Some(report) = &self.cluster
-            && report.state != "alone"
-        {
-            row(f, "cluster", cluster::summary(report))?;
+        if self.cluster.state != "alone" {
+            row(f, "cluster", cluster::summary(&self.cluster))?;
         }
         row(f, "data", &self.data_dir)?;
         row(f, "sessions", self.sessions)?;
@@ -196,9 +186,9 @@ pub(super) async fn status(admin: &Admin) -> Result<Status, Refusal> {
             .map(|host| host.as_str().to_owned())
             .collect(),
         data_dir: data_dir.display().to_string(),
-        config_file: Some(config_file(admin).display().to_string()),
-        store: Some(config.storage.main.to_string()),
-        database: Some(backend.place()),
+        config_file: config_file(admin).display().to_string(),
+        store: config.storage.main.to_string(),
+        database: backend.place(),
         clients: clients
             .map(|(address, tls)| ListenerStatus {
                 address: address.to_string(),
@@ -249,6 +239,6 @@ pub(super) async fn status(admin: &Admin) -> Result<Status, Refusal> {
         }),
         ready: node.health.is_ready(),
         conditions: node.health.report().lines().map(str::to_owned).collect(),
-        cluster: Some(node.membership.local_report()),
+        cluster: node.membership.local_report(),
     })
 }

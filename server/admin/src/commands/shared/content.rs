@@ -10,8 +10,7 @@ use super::json_arg::Json;
 use crate::commands::stored_message::Conversation;
 use crate::{Admin, Code, Refusal};
 
-/// The content of a new message. Unset arguments are not serialized, so that older servers accept a
-/// plain message.
+/// The content of a new message.
 #[derive(Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase")]
 #[command(rename_all = "camelCase")]

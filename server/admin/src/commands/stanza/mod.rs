@@ -210,8 +210,7 @@ pub struct SendStanza {
     pub options: SendOptions,
 }
 
-/// The options that give the behavior of MongooseIM and ejabberd. Unset ones are not serialized, so
-/// that older servers accept the request.
+/// The options that give the behavior of MongooseIM and ejabberd.
 #[derive(Clone, Copy, Default, Serialize, Deserialize, clap::Args)]
 #[serde(rename_all = "camelCase")]
 pub struct SendOptions {

@@ -193,7 +193,6 @@ struct MessageDetails {
     /// The current text. A removed message has none.
     body: Option<String>,
     /// The current content, as `list` shows it. Its `body` has no fallback text.
-    #[serde(default)]
     content: MessageContent,
     /// The texts that edits have replaced, oldest first.
     earlier_bodies: Vec<String>,

@@ -56,7 +56,7 @@ pub(super) async fn remove(
         (Err(refusal), Some(room)) if matches!(refusal.code, Code::NotFound | Code::Disabled) => {
             let (with, sender) = address.parties()?;
             let is_possible = with.is_none() || sender.is_none() || with == sender;
-            // The room of an earlier release would not check the sender.
+            // The room does not repeat the checks of `find`, such as that of the account's age.
             let is_archived = match archive.source().position_of(&address.id).await? {
                 Some(position) => archive.source().at(position).await?.is_some(),
                 None => false,

@@ -61,8 +61,7 @@ pub enum ExportEvent {
 #[derive(Default, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub struct ExportSummary {
-    /// The exported domain. Empty in the response of an older server.
-    #[serde(default)]
+    /// The exported domain.
     pub domain: String,
     /// The data in the documents.
     pub exported: BTreeMap<String, u64>,
