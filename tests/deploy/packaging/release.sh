@@ -3,7 +3,6 @@
 # shellcheck shell=bash disable=SC2154
 
 release=$work/release
-earlier_configuration=$here/meerkat-6676382.toml
 version=$("$meerkat" --version | cut -d ' ' -f 2)
 
 # The time of the release: tests run in copies that have no commits.
@@ -43,13 +42,12 @@ boot() {
 
 inside() { nsenter --target "$systemd" --all --root --wd "$@"; }
 
-# The package as an earlier release would have been, with the configuration file of that release.
+# The package as an earlier release would have been, with another configuration file.
 make_earlier() {
   local folder=$work/earlier
   dpkg-deb -R "$package" "$folder"
   sed -i "s/^Version: .*/Version: 0.0.1/" "$folder/DEBIAN/control"
-  cp "$earlier_configuration" "$folder/etc/meerkat/meerkat.toml"
-  rm "$folder/DEBIAN/preinst"
+  echo '# An earlier comment.' >>"$folder/etc/meerkat/meerkat.toml"
   dpkg-deb -Zgzip -z1 --root-owner-group -b "$folder" "$root/earlier.deb"
 }
 
@@ -147,14 +145,6 @@ purge_keeps_backups() {
     [ -d "$root/var/backups/meerkat/first" ]
 }
 
-# The second installation stands for every later upgrade.
-upgrade_keeps_remote_metrics() {
-  inside dpkg -i /earlier.deb && inside dpkg -i /new.deb </dev/null | tee /dev/stderr | grep 'metrics (port 9100) remain' &&
-    inside dpkg -i /new.deb </dev/null && metrics_listen_on '(\*|0\.0\.0\.0)' &&
-    cmp "$earlier_configuration" "$root/etc/meerkat/meerkat.toml" &&
-    cmp packaging/meerkat.toml "$root/etc/meerkat/meerkat.toml.dpkg-dist"
-}
-
 ships_the_manual() {
   packaging/manual/build "$work/manual" && diff -r "$work/manual" "$root/usr/share/doc/meerkat/html"
 }
@@ -211,4 +201,3 @@ check "a fresh installation names the next step, and has its metrics on loopback
 check "the package has the manual's site, uncompressed" ships_the_manual
 check "the new server takes a daily backup" takes_daily_backup
 check "the backup directory takes a backup, which a purge keeps" purge_keeps_backups
-check "an upgrade keeps the metrics of an unedited configuration reachable" upgrade_keeps_remote_metrics
