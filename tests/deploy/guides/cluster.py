@@ -18,7 +18,6 @@ from sandbox import shell
 from meerkat_tests.chatting import Chat, Service, User
 from meerkat_tests.daemon import spawn
 from meerkat_tests.programs import MEERKAT
-from meerkat_tests.releases import LATEST, RELEASES
 from meerkat_tests.waiting import eventually
 
 DOMAIN, PASSWORD = "example.org", "wherefore-art-thou"
@@ -142,7 +141,7 @@ def prepare(work):
     if released := os.environ.get("MEERKAT_RELEASED"):
         directory = Path(released).resolve().parent
     else:
-        directory = subprocess.check_output([sandbox.ROOT / "tests/install", "released", RELEASES[LATEST]], text=True).strip()
+        directory = subprocess.check_output([sandbox.ROOT / "tests/install", "released"], text=True).strip()
     (work / "released").symlink_to(directory)
 
 

@@ -28,7 +28,7 @@ class Image:
 
 
 def image(name):
-    """The one that a pod asks for, as `meerkat:0.6.0`. The tag `released` is the server as it was released first."""
+    """The one that a pod asks for, as `meerkat:0.6.0`. The tag `released` is the previous release."""
     repository, _, tag = name.rpartition(":")
     match repository.rpartition("/")[2]:
         case "meerkat":

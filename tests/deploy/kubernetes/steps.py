@@ -169,7 +169,7 @@ def lose_all(operator):
 
 
 def roll_back(operator):
-    """from the server as it was released first to today's, and back to it, while users write to each other"""
+    """from the previous release to today's server, and back to it, while users write to each other"""
     place = ("--namespace", "former", "--wait", "--timeout=10m")
     operator.helm("install", "meerkat", former_chart(operator.state / "former"), *place, "--create-namespace",
                   "--set", "replicaCount=3")
@@ -185,15 +185,10 @@ def roll_back(operator):
 
 
 def former_chart(folder):
-    """The chart as it would have come with the first release, whose servers know nothing of Kubernetes."""
+    """The chart, with the image of the previous release."""
     shutil.copytree(CHART, folder)
     about = folder / "Chart.yaml"
     about.write_text(re.sub("^appVersion:.*", "appVersion: released", about.read_text(), flags=re.MULTILINE))
-    pods = folder / "templates/statefulset.yaml"
-    pods.write_text(pods.read_text().replace("[meerkatctl, cluster, drain, --kubernetes]", '[sleep, "5"]'))
-    # That release has no admin listener.
-    environment = folder / "templates/_environment.tpl"
-    environment.write_text(re.sub(".*MEERKAT__LISTEN__ADMIN__.*\n", "", environment.read_text()))
     return str(folder)
 
 

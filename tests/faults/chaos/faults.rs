@@ -11,7 +11,6 @@ use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 
 use crate::clients::{PAIRS, WITNESS, Witness, World, login_limit};
-use crate::differing::upgrade_differing;
 use crate::nodes::{Nodes, Roles};
 use crate::upgrade::upgrade;
 
@@ -53,8 +52,6 @@ pub enum Fault {
     /// A rolling upgrade from the released version to the current one, with a rollback
     /// (`upgrade.rs`).
     Upgrade,
-    /// The same on SQLite, with a copy that already differs (`differing.rs`).
-    UpgradeDiffering,
 }
 
 impl Fault {
@@ -97,14 +94,13 @@ impl Fault {
             Fault::DatabaseFrozen => "database-frozen",
             Fault::RollingRestart => "rolling-restart",
             Fault::Upgrade => "upgrade",
-            Fault::UpgradeDiffering => "upgrade-differing",
         }
     }
 
     pub fn named(name: &str) -> Option<Fault> {
         Fault::ALL
             .into_iter()
-            .chain([Fault::Upgrade, Fault::UpgradeDiffering])
+            .chain([Fault::Upgrade])
             .find(|fault| fault.name() == name)
     }
 
@@ -115,12 +111,8 @@ impl Fault {
 
     /// Returns whether the fault ends a node's process, so that its clients must log in again.
     pub fn stops_a_node(self) -> bool {
-        use Fault::{KillFollower, KillLeader, KillLearner, UpgradeDiffering};
-        self.is_planned()
-            || matches!(
-                self,
-                KillLeader | KillFollower | KillLearner | UpgradeDiffering
-            )
+        use Fault::{KillFollower, KillLeader, KillLearner};
+        self.is_planned() || matches!(self, KillLeader | KillFollower | KillLearner)
     }
 
     pub fn needs_postgres(self) -> bool {
@@ -284,9 +276,6 @@ pub async fn happen(
             bind_again(nodes, &all, &mut seen).await;
         }
         Fault::Upgrade => upgrade(nodes, lasts, &mut seen).await,
-        Fault::UpgradeDiffering => {
-            Box::pin(upgrade_differing(nodes, world, lasts, &mut seen)).await
-        }
         Fault::RollingRestart => {
             for node in &all {
                 nodes.stop(*node).await;

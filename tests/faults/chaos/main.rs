@@ -4,12 +4,10 @@
 //!
 //! `chaos BINARY [--nodes 3] [--seconds 60] [--store postgres|sqlite] [--keep FOLDER] [FAULT ...]`, or
 //! `chaos BINARY --released BINARY [--nodes 3] ... upgrade`, where all nodes start on the released
-//! version. `upgrade-differing` needs `--store sqlite`. The senders saturate the machine, unless
-//! `--send-interval-ms N` limits each of them.
+//! version. The senders saturate the machine, unless `--send-interval-ms N` limits each of them.
 
 mod account;
 mod clients;
-mod differing;
 mod disk;
 mod faults;
 mod net;
@@ -295,10 +293,7 @@ fn arguments() -> Arguments {
     if let Some(fault) = arguments.faults.iter().find(|fault| !suits_store(fault)) {
         panic!("{} needs PostgreSQL", fault.name());
     }
-    let is_upgrade = matches!(
-        arguments.faults[..],
-        [Fault::Upgrade | Fault::UpgradeDiffering]
-    );
+    let is_upgrade = matches!(arguments.faults[..], [Fault::Upgrade]);
     if is_upgrade != arguments.released.is_some() {
         panic!("upgrade must be the only fault, and requires --released BINARY");
     }

@@ -250,18 +250,9 @@ impl Nodes {
     /// The current `meerkatctl` is also used for servers of the released version, as after a
     /// package upgrade.
     pub fn control(&self, node: usize, words: &[&str]) -> Result<Value, String> {
-        self.control_within(Duration::from_secs(10), node, words)
-    }
-
-    pub fn control_within(
-        &self,
-        limit: Duration,
-        node: usize,
-        words: &[&str],
-    ) -> Result<Value, String> {
         let mut command = Command::new("timeout");
         command
-            .arg(limit.as_secs().to_string())
+            .arg("10")
             .arg(self.today.with_file_name("meerkatctl"));
         command
             .arg("--socket")

@@ -57,7 +57,7 @@ fn has_current_cluster_version(nodes: &Nodes) -> bool {
 }
 
 /// Upgrades the nodes one by one, rolls them back, and upgrades them again.
-pub async fn roll(nodes: &mut Nodes, lasts: Duration, seen: &mut Seen) {
+async fn roll(nodes: &mut Nodes, lasts: Duration, seen: &mut Seen) {
     let today = nodes.today.clone();
     let released = nodes.released.clone().expect("--released is required");
     println!("chaos: upgrade from {}", released.display());

@@ -10,7 +10,7 @@ import traceback
 
 import lab
 import load
-from checks import ALL, BY_NAME, bad_servers, components, domains, outages, peers, pubsub, rooms, routes  # noqa: F401
+from checks import ALL, bad_servers, components, domains, outages, peers, pubsub, rooms, routes  # noqa: F401
 from checks import acme, addresses, installation, mongoose_push, pem_files, privacy, setup, trust  # noqa: F401
 from checks import apps, browsers, directories, doctor, logins, push, real_apps, services, web  # noqa: F401
 from checks import calls, everyday, groups, message_filter, reach, rich_messages, spam  # noqa: F401
@@ -42,7 +42,6 @@ async def main(options):
         return await load.main(options.checks)
     chosen = [check for check, is_long in ALL
               if (check.__name__ in options.checks if options.checks else options.long or not is_long)]
-    chosen += [check for check in BY_NAME if check.__name__ in options.checks]
     assert chosen, f"the checks are: {' '.join(check.__name__ for check, _ in ALL)}"
     turns = asyncio.Semaphore(AT_A_TIME)
     results = await asyncio.gather(*(play(check, turns) for check in chosen * options.repeat))

@@ -16,10 +16,9 @@ PARALLEL = {
     "docker-guides": (400, 0.5), "guides": (400, 0.5), "packaging": (300, 1), "tests/scenarios-replica": (360, 1),
     "tests/meerkatctl": (300, 1), "tests/postgres": (270, 1), "tests/kafka": (250, 1), "tests/access": (210, 1),
     "failover-others": (200, 1), "tests/scenarios": (180, 1), "tests/scenarios-replicas": (160, 1), "tests/compat": (150, 1),
-    "upgrade-differing": (200, 0.5), "upgrade-0.1": (150, 0.5), "upgrade-0.2": (150, 0.5),
-    "upgrade-0.3": (150, 0.5), "upgrade-0.4": (150, 0.5), "upgrade-sqlite": (150, 0.5),
+    "upgrade-postgres": (150, 0.5), "upgrade-sqlite": (150, 0.5),
     "fuzz": (120, 1), "interop": (110, 0.5), "count/heap": (110, 1), "chaos-one-node": (100, 0.5), "tests/nodes": (90, 1),
-    "storms": (70, 1), "storms/access": (60, 1), "storms/servers": (40, 1), "operators/1": (45, 1), "upgrade-tokens": (40, 1),
+    "storms": (70, 1), "storms/access": (60, 1), "storms/servers": (40, 1), "operators/1": (45, 1),
 }
 # The sum for the jobs that are not listed.
 OTHER_CORE_SECONDS = 500

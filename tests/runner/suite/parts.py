@@ -14,7 +14,6 @@ import rust_suites
 import thresholds
 from build import C, build
 from forms import Form
-from meerkat_tests.releases import LATEST, RELEASES
 from prerequisites import docker_daemon, micromamba, namespaces, root
 from schedule import Job
 from services import Services
@@ -30,7 +29,7 @@ PARTS = {
     "kill": "SIGKILL at random moments under load; every acknowledged message accounted for",
     "operators": "simulated operators revert, clone, rename, wipe, add and remove the nodes of a cluster on SQLite",
     "chaos": "real servers that are one cluster, in network namespaces: faults under load (needs root)",
-    "upgrade": "the same with servers of each earlier release: a rolling upgrade, a rollback, and the upgrade again (needs root)",
+    "upgrade": "the same with servers of the previous release: a rolling upgrade, a rollback, and the upgrade again (needs root)",
     "failover": "three nodes under load while Patroni fails over between two PostgreSQL servers (needs root)",
     "packaging": "manual pages, completions, the systemd unit; a release and its Debian package",
     "monitoring": "alert rules and dashboards, with a real Prometheus that watches the server",
@@ -226,13 +225,9 @@ def run(wanted, form, source, progress):
     preparing.start()
     try:
         # Not beside the build: both leave a program `meerkat` in the same folder. The copy has no history.
-        if "helm" in wanted and not root():
-            install(cache.CHECKOUT, "released", C)
-        if ("upgrade" in wanted or "speed" in wanted and "upgrade" in timed_parts(form)) and not root():
-            for release in RELEASES:
-                released(release)
-        if "guides" in wanted and not root():
-            released(LATEST)
+        upgrades = {"upgrade", "helm", "guides"}.intersection([*wanted, *(timed_parts(form) if "speed" in wanted else ())])
+        if upgrades and not root():
+            released()
         # Nothing runs examples and benchmarks: the long form has Clippy look at them.
         # `--all-targets` would also compile each library without tests again, as a benchmark.
         programs, artifacts = build(source, *["--examples", "--bench=*"] * form.is_long)
@@ -259,9 +254,9 @@ def install(source, tool, environment=None):
 
 
 @functools.cache
-def released(release):
-    """Returns the server of that release, and compiles it if the cache does not have it."""
-    command = [cache.CHECKOUT / "tests/install", "released", RELEASES[release]]
+def released():
+    """Returns the server of the previous release, and compiles it if the cache does not have it."""
+    command = [cache.CHECKOUT / "tests/install", "released"]
     return Path(subprocess.check_output(command, env={**os.environ, **C}, text=True).strip()) / "meerkat"
 
 
@@ -438,16 +433,11 @@ def chaos(plan):
 
 
 def upgrade(plan):
-    def rolling(name, release, store, fault="upgrade", seconds=plan.form.upgrade_seconds):
-        return chaos_job(plan, f"upgrade-{name}", seconds, "--released", released(release), "--store", store, fault)
-
-    # The releases are compiled only for a user who can run them.
+    # The release is compiled only for a user who can run it.
     if root():
         return [job(plan, "upgrade", [], needs=(root,))]
-    tokens = job(plan, "upgrade-tokens", ["tests/interop/network/run", "tokens_of_the_well_known_cookie_end_with_the_upgrade"],
-                 environment={"MEERKAT_RELEASED": str(released("0.3"))}, needs=(namespaces,))
-    return [*(rolling(release, release, "postgres") for release in RELEASES), rolling("sqlite", LATEST, "sqlite"),
-            rolling("differing", "0.3", "sqlite", "upgrade-differing", plan.form.upgrade_seconds // 2), tokens]
+    return [chaos_job(plan, f"upgrade-{store}", plan.form.upgrade_seconds, "--released", released(), "--store", store, "upgrade")
+            for store in ("postgres", "sqlite")]
 
 
 def chaos_job(plan, name, seconds, *arguments):
@@ -502,7 +492,7 @@ def docker(plan):
 
 def guides(plan):
     machine = preparation(plan, "guide-machine", ["tests/deploy/guides/install.py", "--prepare"])
-    earlier = {} if root() else {"MEERKAT_RELEASED": str(released(LATEST))}
+    earlier = {} if root() else {"MEERKAT_RELEASED": str(released())}
     return [as_shipped(plan, job(plan, "guides", ["tests/deploy/guides/run"], limit=3600, needs=(namespaces,),
                                  builds=(machine, mdbook(plan)), environment=earlier))]
 

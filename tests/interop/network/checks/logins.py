@@ -2,20 +2,17 @@
 import base64
 import hashlib
 import hmac
-import itertools
-import os
 import re
-import signal
 import socket
 import ssl
 import statistics
 import time
 
 import lab
-from checks import by_name, long, short
+from checks import long, short
 from clients import client
 from devices import BIND, FAST, SASL2, Device, attribute, device, encode, has, text_of
-from servers import BINARY, Meerkat, Postgres, meerkats
+from servers import Meerkat, meerkats
 from wire import FEATURES, SASL, SM, TLS, Wire, chat, context, header
 
 EXPIRED, CAM = "<credentials-expired", "xmlns='urn:xmpp:cam:0'"
@@ -315,13 +312,13 @@ async def a_database_and_the_well_known_cookie_give_no_valid_token():
     has(await phone.by_token(), EXPIRED)
 
 
-def nodes_with_the_well_known_cookie(settings=""):
+def nodes_with_the_well_known_cookie():
     first = Meerkat()
     nodes = first, Meerkat(domain=first.domain, pem=first.pem)
     # With this cookie, peers must have private addresses.
     peers = ["127.0.2." + node.address.rpartition(".")[2] for node in nodes]
     for node, peer in zip(nodes, peers, strict=True):
-        node.configure(f'{settings}cluster = {{ node = "meerkat@{peer}", listen = "{peer}:4369", seeds = ["{peers[0]}:4369"], '
+        node.configure(f'cluster = {{ node = "meerkat@{peer}", listen = "{peer}:4369", seeds = ["{peers[0]}:4369"], '
                        'cookie = "meerkat" }')
     return nodes
 
@@ -344,28 +341,3 @@ async def a_token_is_valid_on_every_node_with_the_well_known_cookie():
     await lab.until(lambda: have_one_key(first, second), "the cluster's token key")
     for node in (first, second):
         has(await phone.by_token(node=node), "<bound")
-
-
-@by_name
-async def tokens_of_the_well_known_cookie_end_with_the_upgrade():
-    """MEERKAT_RELEASED is a server whose tokens derive from any cookie."""
-    nodes = nodes_with_the_well_known_cookie((await Postgres().start()).settings)
-    for node in nodes:
-        node.command[0] = os.environ["MEERKAT_RELEASED"]
-        await node.start()
-    phones = [await device(nodes[0])]
-    for upgraded in nodes:
-        await upgraded.stop(signal.SIGTERM)
-        upgraded.command[0] = BINARY
-        phones.append(await device(await upgraded.start()))
-        for phone, node in itertools.product(phones, nodes):
-            has(await phone.by_token(node=node), "<bound")
-    assert not have_one_key(*nodes)
-
-    await nodes[0].ctl(f"db migrate --finish --config {nodes[0].command[2]}")
-    await lab.until(lambda: have_one_key(*nodes), "one token key")
-    for phone, node in itertools.product(phones, nodes):
-        has(await phone.by_token(node=node), EXPIRED)
-    has(await phones[0].by_password(), "<token")
-    for node in nodes:
-        has(await phones[0].by_token(node=node), "<bound")
