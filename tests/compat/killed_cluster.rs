@@ -3,8 +3,8 @@
 
 use meerkat_tests::ports::free_port;
 use meerkat_tests::process::server::ProcessServer;
+use meerkat_tests::released;
 
-use crate::compat::recorded::versions;
 use crate::compat::stored_data::launch;
 
 /// Juliet's offline messages. The second and third node have most of them only in their logs.
@@ -12,8 +12,7 @@ const LETTERS: usize = 25;
 
 #[test]
 fn killed_cluster_applies_its_log_and_serves() {
-    let recorded = versions().into_iter();
-    let recorded = Vec::from_iter(recorded.filter(|it| it.join("node1.tar.gz").is_file()));
+    let recorded = Vec::from_iter(released::all().filter(|it| it.join("node1.tar.gz").is_file()));
     assert!(!recorded.is_empty());
     for version in recorded {
         let port = free_port();

@@ -1,6 +1,6 @@
-//! Backward compatibility with earlier releases (CONTRIBUTING.md). Each directory in `tests/compat`
-//! holds one version's data files, database dump and command output. `tests/compat/write` recorded
-//! them with that version's own binaries.
+//! Backward compatibility (CONTRIBUTING.md). Each directory in `tests/compat` holds what
+//! `tests/compat/write` has recorded with one release's own programs: its data and, for the previous
+//! release, its interfaces.
 
 mod admin_data;
 mod app_data;

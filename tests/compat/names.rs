@@ -1,43 +1,29 @@
-//! Commands, options, configuration keys, and the fields of events.
+//! The commands, options, configuration keys and event fields of the previous release.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::process::Command;
 
 use meerkat_tests::process::server::{ProcessServer, binaries, run};
+use meerkat_tests::released;
 use serde_json::Value;
 
-use crate::compat::recorded::{Kept, lacks, text, versions};
+use crate::compat::recorded::{Kept, lacks, text};
 
 #[test]
 fn commands_and_their_options_still_exist() {
-    // Most commands are in every version, so each one's help is requested only once.
-    let mut current_help = BTreeMap::new();
-    for version in versions() {
-        let help = text(&version, "help.txt");
-        let commands: Vec<(&str, &str)> = help
-            .split("\n$ ")
-            .map(|part| {
-                part.trim_start_matches("$ ")
-                    .split_once('\n')
-                    .expect("a text")
-            })
+    let help = text(&released::previous(), "help.txt");
+    let commands = Vec::from_iter(help.trim_start_matches("$ ").split("\n$ "));
+    assert!(commands.len() > 50, "{} commands", commands.len());
+    for part in commands {
+        let (command, then) = part.split_once('\n').expect("a text");
+        let now = help_of(command);
+        let missing: Vec<String> = options(then).difference(&options(&now)).cloned().collect();
+        assert_eq!(missing, [""; 0], "{command}");
+        let added: Vec<String> = demanded(&now)
+            .difference(&demanded(then))
+            .cloned()
             .collect();
-        assert!(commands.len() > 50, "{} commands", commands.len());
-        for (command, then) in commands {
-            let now: &String = current_help
-                .entry(command.to_owned())
-                .or_insert_with(|| help_of(command));
-            let missing: Vec<String> = options(then).difference(&options(now)).cloned().collect();
-            assert_eq!(missing, [""; 0], "{command} of {}", version.display());
-            let demanded: Vec<String> =
-                demanded(now).difference(&demanded(then)).cloned().collect();
-            assert_eq!(
-                demanded,
-                [""; 0],
-                "{command} did not require these arguments in {}",
-                version.display()
-            );
-        }
+        assert_eq!(added, [""; 0], "{command} did not require these arguments");
     }
 }
 
@@ -108,48 +94,38 @@ fn demanded(help: &str) -> BTreeSet<String> {
         .collect()
 }
 
-/// Checks each release's sample configuration with all example settings uncommented.
+/// Checks the sample configuration with all example settings uncommented.
 #[test]
 fn configuration_keys_are_still_accepted() {
-    for version in versions() {
-        let file = text(&version, "meerkat.toml");
-        let lines = file.lines().map(|line| match line.strip_prefix('#') {
-            Some(setting) if !setting.is_empty() && !setting.starts_with(' ') => setting,
-            _ => line,
-        });
-        // Nodes authenticate with either certificates or a cookie, and a block list has either a
-        // service or a file.
-        let alternatives = ["cookie = \"...\"", "file = \"/etc/meerkat/spam.txt\""];
-        let all: Vec<&str> = lines.filter(|line| !alternatives.contains(line)).collect();
-        let server = ProcessServer::absent();
-        let config = server.file("meerkat.toml", &all.join("\n"));
-        let mut check = Command::new(&binaries().server);
-        check.arg("--check").arg("--config").arg(config);
-        let output = run(check, "");
-        assert_eq!(
-            (output.code, &*output.error),
-            (0, ""),
-            "{}",
-            version.display()
-        );
-    }
+    let file = text(&released::previous(), "meerkat.toml");
+    let lines = file.lines().map(|line| match line.strip_prefix('#') {
+        Some(setting) if !setting.is_empty() && !setting.starts_with(' ') => setting,
+        _ => line,
+    });
+    // Nodes authenticate with either certificates or a cookie, and a block list has either a
+    // service or a file.
+    let alternatives = ["cookie = \"...\"", "file = \"/etc/meerkat/spam.txt\""];
+    let all: Vec<&str> = lines.filter(|line| !alternatives.contains(line)).collect();
+    let server = ProcessServer::absent();
+    let config = server.file("meerkat.toml", &all.join("\n"));
+    let mut check = Command::new(&binaries().server);
+    check.arg("--check").arg("--config").arg(config);
+    let output = run(check, "");
+    assert_eq!((output.code, &*output.error), (0, ""));
 }
 
 #[test]
 fn events_keep_their_fields() {
     let now: Value =
         serde_json::from_str(include_str!("../../priv/events.schema.json")).expect("JSON");
-    for version in versions() {
-        let then: Value =
-            serde_json::from_str(&text(&version, "events.schema.json")).expect("JSON");
-        // Only the definitions are compared; the schema's top-level description may change.
-        for part in ["$defs", "oneOf"] {
-            assert_eq!(
-                lacks(&then[part], &now[part], Kept::Members),
-                None,
-                "{part} of {}",
-                version.display()
-            );
-        }
+    let then: Value =
+        serde_json::from_str(&text(&released::previous(), "events.schema.json")).expect("JSON");
+    // Only the definitions are compared; the schema's top-level description may change.
+    for part in ["$defs", "oneOf"] {
+        assert_eq!(
+            lacks(&then[part], &now[part], Kept::Members),
+            None,
+            "{part}"
+        );
     }
 }

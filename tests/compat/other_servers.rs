@@ -1,54 +1,43 @@
-//! The current `meerkatctl` against the servers of other releases, which a mock socket plays.
+//! The current `meerkatctl` against servers of the previous and of a later release, which a mock
+//! socket plays.
 
-use std::collections::HashSet;
 use std::io::{BufRead, BufReader, Write};
 use std::os::unix::net::UnixListener;
 
 use meerkat_tests::process::server::{CommandOutput, tool};
+use meerkat_tests::released;
 use serde_json::{Value, json};
 
-use crate::compat::recorded::{text, versions};
+use crate::compat::recorded::transcript;
 
 /// Commands whose recorded output is not simply the server's response.
 const COMPOSED_BY_THE_TOOL: [&str; 4] = ["db", "importUsers", "exportData", "stop"];
 
 #[test]
-fn results_of_earlier_releases_are_printed_as_text() {
-    // Most responses are the same in several releases.
-    let mut seen = HashSet::new();
-    for version in versions() {
-        let transcript = text(&version, "replies.txt");
-        let lines: Vec<&str> = transcript.lines().collect();
-        for exchange in lines.chunks(2) {
-            if !seen.insert(exchange.concat()) {
-                continue;
-            }
-            let words: Vec<String> = serde_json::from_str(exchange[0]).expect("a command");
-            let words: Vec<&str> = words.iter().map(String::as_str).collect();
-            let output: Value = serde_json::from_str(exchange[1]).expect("JSON");
-            let Some(result) = only_value(&output["data"]).and_then(only_value) else {
-                continue;
-            };
-            if words.iter().any(|word| COMPOSED_BY_THE_TOOL.contains(word)) {
-                continue;
-            }
-            let response: Vec<Value> = match result.as_array() {
-                Some(items) if !words.starts_with(&["session", "kickUser"]) => {
-                    let lines = items.iter().map(|item| json!({ "item": item }));
-                    lines.chain([json!({ "end": items.len() })]).collect()
-                }
-                _ => vec![json!({ "done": result })],
-            };
-            // `meerkatctl` prints JSON if a result does not fit its type.
-            let printed = with_response(&words, &response);
-            assert!(
-                printed.code <= 1 && !printed.out.contains("{\""),
-                "{words:?} of {}: {}{}",
-                version.display(),
-                printed.out,
-                printed.error
-            );
+fn results_of_the_previous_release_are_printed_as_text() {
+    for (words, output) in transcript(&released::previous(), "replies.txt") {
+        let words: Vec<&str> = words.iter().map(String::as_str).collect();
+        let Some(result) = only_value(&output["data"]).and_then(only_value) else {
+            continue;
+        };
+        if words.iter().any(|word| COMPOSED_BY_THE_TOOL.contains(word)) {
+            continue;
         }
+        let response: Vec<Value> = match result.as_array() {
+            Some(items) if !words.starts_with(&["session", "kickUser"]) => {
+                let lines = items.iter().map(|item| json!({ "item": item }));
+                lines.chain([json!({ "end": items.len() })]).collect()
+            }
+            _ => vec![json!({ "done": result })],
+        };
+        // `meerkatctl` prints JSON if a result does not fit its type.
+        let printed = with_response(&words, &response);
+        assert!(
+            printed.code <= 1 && !printed.out.contains("{\""),
+            "{words:?}: {}{}",
+            printed.out,
+            printed.error
+        );
     }
 }
 

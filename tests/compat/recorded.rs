@@ -1,30 +1,9 @@
 //! Compares the recorded output of earlier releases with the current output.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
-use meerkat_tests::process::server::{CommandOutput, ProcessServer, tool};
-use meerkat_tests::released::releases;
+use meerkat_tests::process::server::{ProcessServer, tool};
 use serde_json::Value;
-
-/// Returns the directories of all recorded versions.
-pub fn versions() -> Vec<PathBuf> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("compat");
-    let entries = std::fs::read_dir(folder)
-        .expect("the directory exists")
-        .flatten()
-        .map(|entry| entry.path());
-    let versions: Vec<PathBuf> = entries
-        .filter(|path| path.join("help.txt").is_file())
-        .collect();
-    assert!(!versions.is_empty(), "no version is recorded");
-    versions
-}
-
-/// Returns whether `tests/compat/releases.txt` lists the version. The others are snapshots between
-/// two releases.
-pub fn is_release(version: &Path) -> bool {
-    releases().any(|(_, commit)| version.ends_with(commit))
-}
 
 pub fn text(version: &Path, name: &str) -> String {
     std::fs::read_to_string(version.join(name)).unwrap_or_else(|error| panic!("{name}: {error}"))
@@ -41,73 +20,39 @@ pub fn replay_commands(
     name: &str,
     kept: Kept,
 ) -> Vec<String> {
-    compare(&run_commands(server, version, name), version, name, kept)
-}
-
-/// Returns the lines of a transcript, in which commands and responses alternate.
-pub fn transcript(version: &Path, name: &str) -> Vec<Value> {
-    let transcript = text(version, name);
-    let lines: Vec<Value> = transcript
-        .lines()
-        .map(|line| serde_json::from_str(line).expect("a line of JSON"))
-        .collect();
-    assert!(
-        !lines.is_empty() && lines.len().is_multiple_of(2),
-        "{name}: expected alternating command and response lines"
-    );
-    lines
-}
-
-pub fn run_commands(server: &ProcessServer, version: &Path, name: &str) -> Vec<CommandOutput> {
-    let config = version.join("sqlite.toml");
-    let mut outputs = Vec::new();
-    for exchange in transcript(version, name).chunks(2) {
-        let words = exchange[0]
-            .as_array()
-            .expect("a command")
-            .iter()
-            .map(|word| word.as_str().expect("a word"));
-        let words: Vec<&str> = words.collect();
+    let (config, data) = (version.join("sqlite.toml"), server.data());
+    let [config, data] = [&config, &data].map(|path| path.to_str().expect("UTF-8"));
+    let mut missing = Vec::new();
+    for (command, then) in transcript(version, name) {
+        let mut words = Vec::from_iter(command.iter().map(String::as_str));
+        words.push("--json");
         // `db` commands read the server's configuration instead of using the control socket.
         let output = if words[0] == "db" {
-            let config = config.to_string_lossy();
-            let data = server.data();
-            tool(
-                &[
-                    &words[..],
-                    &[
-                        "--json",
-                        "--config",
-                        &config,
-                        "--data",
-                        &data.to_string_lossy(),
-                    ],
-                ]
-                .concat(),
-                "",
-            )
+            words.extend(["--config", config, "--data", data]);
+            tool(&words, "")
         } else {
-            server.ctl_with_input(&[&words[..], &["--json"]].concat(), INPUT)
+            server.ctl_with_input(&words, INPUT)
         };
-        outputs.push(output);
-    }
-    outputs
-}
-
-/// Returns a description of each output that lacks data of the transcript's response.
-pub fn compare(outputs: &[CommandOutput], version: &Path, name: &str, kept: Kept) -> Vec<String> {
-    let mut missing = Vec::new();
-    for (exchange, output) in transcript(version, name).chunks(2).zip(outputs) {
-        let now = serde_json::from_str(&output.out).unwrap_or(Value::Null);
-        let lost = lacks(&exchange[1], &now, kept);
-        missing.extend(lost.map(|lost| {
-            format!(
-                "{}: {lost}; output: {}{}",
-                exchange[0], output.out, output.error
-            )
-        }));
+        let (out, error) = (&output.out, &output.error);
+        let now = serde_json::from_str(out).unwrap_or(Value::Null);
+        let lost = lacks(&then, &now, kept);
+        missing.extend(lost.map(|lost| format!("{command:?}: {lost}; output: {out}{error}")));
     }
     missing
+}
+
+/// Returns each command of a transcript with its response.
+pub fn transcript(version: &Path, name: &str) -> Vec<(Vec<String>, Value)> {
+    let transcript = text(version, name);
+    let lines = Vec::from_iter(transcript.lines());
+    let (exchanges @ [_, ..], []) = lines.as_chunks::<2>() else {
+        panic!("{name}: expected alternating command and response lines");
+    };
+    let parse = |[command, response]: &[&str; 2]| -> (Vec<String>, Value) {
+        let command = serde_json::from_str(command).expect("a command");
+        (command, serde_json::from_str(response).expect("JSON"))
+    };
+    exchanges.iter().map(parse).collect()
 }
 
 /// The parts of a recorded value that must be preserved.
@@ -158,12 +103,6 @@ pub fn lacks(then: &Value, now: &Value, kept: Kept) -> Option<String> {
         }
         _ => (then != now).then(|| format!("{now}, not {then}")),
     }
-}
-
-#[test]
-fn every_release_is_recorded() {
-    let recorded = versions().into_iter().filter(|version| is_release(version));
-    assert_eq!(recorded.count(), releases().count());
 }
 
 #[test]

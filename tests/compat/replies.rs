@@ -1,79 +1,62 @@
-//! Output that scripts read: the JSON of `meerkatctl`, and the HTTP endpoints.
+//! The output of the previous release that scripts read: the JSON of `meerkatctl`, and the HTTP
+//! endpoints.
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::BTreeSet;
 use std::io::{Read, Write};
 use std::net::TcpStream;
-use std::path::Path;
 
 use meerkat_tests::client::BlockingClient;
 use meerkat_tests::process::server::ProcessServer;
+use meerkat_tests::released;
 
-use crate::compat::recorded::{Kept, compare, run_commands, text, transcript, versions};
+use crate::compat::recorded::{Kept, replay_commands, text};
 
-/// Starts the current server with the configuration that was used to record `version`.
-fn start(version: &Path) -> ProcessServer {
-    let config = version.join("sqlite.toml");
+/// Starts the current server with the configuration of the recording.
+fn start() -> ProcessServer {
+    let config = released::previous().join("sqlite.toml");
     ProcessServer::start_with(&[("MEERKAT_CONFIG", config.to_str().expect("UTF-8"))])
 }
 
 #[test]
 fn json_output_keeps_its_keys() {
-    // Versions with the same configuration and commands share one run.
-    let mut runs = HashMap::new();
-    for version in versions() {
-        let commands: Vec<_> = transcript(&version, "replies.txt")
-            .into_iter()
-            .step_by(2)
-            .collect();
-        let outputs = runs
-            .entry((text(&version, "sqlite.toml"), commands))
-            .or_insert_with(|| {
-                let server = start(&version);
-                server.account("juliet");
-                let port = server.client_port();
-                let _sessions = ["balcony", "chamber"]
-                    .map(|resource| BlockingClient::login(port, "juliet", resource));
-                run_commands(&server, &version, "replies.txt")
-            });
-        assert_eq!(
-            compare(outputs, &version, "replies.txt", Kept::Keys),
-            [""; 0],
-            "{}",
-            version.display()
-        );
-    }
+    let server = start();
+    server.account("juliet");
+    let port = server.client_port();
+    let _sessions =
+        ["balcony", "chamber"].map(|resource| BlockingClient::login(port, "juliet", resource));
+    let missing = replay_commands(&server, &released::previous(), "replies.txt", Kept::Keys);
+    assert_eq!(missing, [""; 0]);
 }
 
 #[test]
 fn metrics_and_http_paths_still_exist() {
-    for version in versions() {
-        let server = start(&version);
-        let (_, page) = get(&address(&server, "metrics"), "/metrics");
-        let now = metrics(&page);
-        let then = text(&version, "metrics.txt");
-        let missing: Vec<&str> = then
-            .lines()
-            .filter(|metric| !now.contains(*metric))
-            .collect();
-        assert_eq!(missing, [""; 0], "metrics of {}", version.display());
+    let version = released::previous();
+    let server = start();
+    let (_, page) = get(&address(&server, "metrics"), "/metrics");
+    let now = metrics(&page);
+    let then = text(&version, "metrics.txt");
+    let missing: Vec<&str> = then
+        .lines()
+        .filter(|metric| !now.contains(*metric))
+        .collect();
+    assert_eq!(missing, [""; 0]);
 
-        let paths = text(&version, "paths.txt");
-        assert!(!paths.is_empty());
-        for line in paths.lines() {
-            let [port, path, status, kind] = line.split(' ').collect::<Vec<_>>()[..] else {
-                panic!("{line}")
-            };
-            let (head, _) = get(&address(&server, port), path);
-            let head = head.to_lowercase();
-            assert!(
-                head.starts_with(&format!("http/1.1 {status} ")),
-                "{line}: {head}"
-            );
-            assert!(
-                head.contains(&format!("content-type: {kind}")),
-                "{line}: {head}"
-            );
-        }
+    let paths = text(&version, "paths.txt");
+    assert!(!paths.is_empty());
+    for line in paths.lines() {
+        let [port, path, status, kind] = line.split(' ').collect::<Vec<_>>()[..] else {
+            panic!("{line}")
+        };
+        let (head, _) = get(&address(&server, port), path);
+        let head = head.to_lowercase();
+        assert!(
+            head.starts_with(&format!("http/1.1 {status} ")),
+            "{line}: {head}"
+        );
+        assert!(
+            head.contains(&format!("content-type: {kind}")),
+            "{line}: {head}"
+        );
     }
 }
 

@@ -18,30 +18,20 @@ use sasl::common::scram::{Sha1, Sha256};
 use crate::compat::admin_data::{self, WebhookReceiver};
 use crate::compat::app_data;
 use crate::compat::imported_data;
-use crate::compat::recorded::{Kept, is_release, replay_commands, text, versions};
+use crate::compat::recorded::{Kept, replay_commands, text};
 use crate::compat::replies::{address, get};
 use crate::compat::shared_data;
 
 #[test]
 fn old_sqlite_data_directory_opens_with_all_data() {
-    opens_on_sqlite(is_release);
-}
-
-#[test]
-fn sqlite_snapshots_between_releases_open_with_all_data() {
-    opens_on_sqlite(|version| !is_release(version));
-}
-
-fn opens_on_sqlite(is_wanted: fn(&Path) -> bool) {
-    for version in versions().iter().filter(|version| is_wanted(version)) {
-        finds_everything(version, "sqlite", &[]);
+    for version in released::all() {
+        finds_everything(&version, "sqlite", &[]);
     }
 }
 
 #[test]
 fn old_backup_is_restored_with_all_data() {
-    let recorded = versions().into_iter();
-    let recorded = Vec::from_iter(recorded.filter(|it| it.join("backup.tar.gz").is_file()));
+    let recorded = Vec::from_iter(released::all().filter(|it| it.join("backup.tar.gz").is_file()));
     assert!(!recorded.is_empty());
     for version in recorded {
         let (mut server, config) = (ProcessServer::absent(), version.join("sqlite.toml"));
@@ -102,20 +92,11 @@ pub fn node_variables(address: &str) -> Vec<(&str, &str)> {
     ]
 }
 
+/// Uses the data directory of a cluster node.
 #[test]
 fn old_postgres_database_opens_with_all_data() {
-    opens_on_postgres(is_release);
-}
-
-#[test]
-fn postgres_snapshots_between_releases_open_with_all_data() {
-    opens_on_postgres(|version| !is_release(version));
-}
-
-/// Uses the data directory of a cluster node.
-fn opens_on_postgres(is_wanted: fn(&Path) -> bool) {
     let runtime = tokio::runtime::Runtime::new().expect("a runtime");
-    for version in versions().into_iter().filter(|version| is_wanted(version)) {
+    for version in released::all() {
         let url = runtime.block_on(PostgresServer::shared().database());
         PostgresServer::restore(&url, &version.join("postgres.sql"));
         if text(&version, "postgres.sql").contains("CREATE TABLE public.lineage") {

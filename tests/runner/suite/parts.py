@@ -84,7 +84,6 @@ SLOW_TESTS = {
                      "access_follows_the_model_on_three_nodes"],
     "tests/availability": [""],
     "tests/boundaries": ["slow_columns", "between_two_nodes"],
-    "tests/compat": ["snapshots_between_releases"],
     "tests/stores": ["on_postgres_over_tls::", "on_three_replicas", "copies::random_writes", "copies::the_upgrade",
                      "copies::a_node_that_missed",
                      "copies::an_edit_of_any_table_on_any_node_is_found",
@@ -245,10 +244,9 @@ def run(wanted, form, source, progress):
             services.stop()
 
 
-def install(source, tool, environment=None):
+def install(source, tool):
     """What `tests/install` installs; the variable for whoever needs it says where it is."""
-    command, environment = [source / "tests/install", tool], {**os.environ, **(environment or {})}
-    place = subprocess.check_output(command, env=environment, text=True).strip()
+    place = subprocess.check_output([source / "tests/install", tool], text=True).strip()
     os.environ[f"MEERKAT_TESTS_{tool.upper().replace('-', '_')}"] = place
     return place
 

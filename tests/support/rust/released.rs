@@ -3,22 +3,29 @@
 
 use std::path::{Path, PathBuf};
 
-/// Returns the name and the commit of each release, oldest first.
-pub fn releases() -> impl Iterator<Item = (&'static str, &'static str)> {
+/// Returns the directory with the recordings of each release, oldest first.
+pub fn all() -> impl Iterator<Item = PathBuf> {
+    releases().map(|(_, directory)| directory)
+}
+
+/// Returns the directory of the previous release. Only it has recorded interfaces besides its data.
+pub fn previous() -> PathBuf {
+    all().last().expect("a release")
+}
+
+/// Returns the directory of the release with this name.
+pub fn recorded(name: &str) -> PathBuf {
+    let found = releases().find(|(found, _)| *found == name);
+    found.expect("a release").1
+}
+
+fn releases() -> impl Iterator<Item = (&'static str, PathBuf)> {
+    let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join("compat");
     include_str!("../../compat/releases.txt")
         .lines()
         .filter(|line| !line.starts_with('#'))
         .map(|line| line.split_once(' ').expect("a name and a commit"))
-}
-
-/// Returns the directory with the data and the output that were recorded from a release.
-pub fn recorded(name: &str) -> PathBuf {
-    let (_, commit) = releases()
-        .find(|(found, _)| *found == name)
-        .expect("a release");
-    Path::new(env!("CARGO_MANIFEST_DIR"))
-        .join("compat")
-        .join(commit)
+        .map(move |(name, commit)| (name, directory.join(commit)))
 }
 
 /// Returns SQL that creates the schema in an empty PostgreSQL database.

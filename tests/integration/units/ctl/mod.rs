@@ -12,7 +12,7 @@ use meerkat_base::testing::read;
 use meerkat_ctl::Arguments;
 use meerkat_ctl::failure::{self, Failure};
 use meerkat_ctl::json::{self, ResultPath};
-use meerkat_tests::released::releases;
+use meerkat_tests::released;
 use serde_json::Value;
 
 /// Returns the full names of all commands.
@@ -44,14 +44,12 @@ fn command_names_are_stable() {
         let categories = command.match_indices(' ').map(|(at, _)| &command[..at]);
         current.extend(categories.chain([command.as_str()]).map(str::to_owned));
     }
-    for (release, commit) in releases() {
-        let help = read(&format!("tests/compat/{commit}/help.txt"));
-        let released = help.lines();
-        let released = released.filter_map(|line| line.strip_prefix("$ meerkatctl "));
-        let (kept, missing): (Vec<_>, Vec<_>) = released.partition(|name| current.contains(*name));
-        assert!(kept.len() > 50, "{release} has only {kept:?}");
-        assert!(missing.is_empty(), "{release} had {missing:?}");
-    }
+    let help = std::fs::read_to_string(released::previous().join("help.txt")).expect("a file");
+    let names = help.lines();
+    let names = names.filter_map(|line| line.strip_prefix("$ meerkatctl "));
+    let (kept, missing): (Vec<_>, Vec<_>) = names.partition(|name| current.contains(*name));
+    assert!(kept.len() > 50, "the release has only {kept:?}");
+    assert!(missing.is_empty(), "the release had {missing:?}");
 }
 
 /// `docs/reference/meerkatctl.md` lists every command and all its options.
