@@ -4,7 +4,6 @@
 
 mod echo_server;
 mod error;
-mod floor_server;
 mod flow;
 mod mark;
 mod measure;
@@ -68,8 +67,6 @@ enum Workload {
     Idle(idle::Idle),
     /// Imitate mobile apps: app starts, encrypted chats and group chats, with read markers.
     Phones(phones::Phones),
-    /// Run a server that only relays bytes, to measure the least CPU time that any server needs.
-    FloorServer(floor_server::FloorServer),
     /// Run a stub server that only forwards stanzas, to measure this tool itself.
     #[command(hide = true)]
     EchoServer(echo_server::EchoServer),
@@ -124,7 +121,7 @@ impl Workload {
             Workload::Archive(options) => Some(&options.output),
             Workload::Idle(options) => Some(&options.output),
             Workload::Phones(options) => Some(&options.output),
-            Workload::FloorServer(_) | Workload::EchoServer(_) => None,
+            Workload::EchoServer(_) => None,
         }
     }
 
@@ -147,8 +144,6 @@ impl Workload {
             Workload::Idle(options) => idle::run(options).await.map(Some),
             // This prints a report after each of its operations.
             Workload::Phones(options) => return phones::run(options).await,
-            // This blocks the runtime, which has no other task.
-            Workload::FloorServer(options) => floor_server::run(options).map(|()| None),
             Workload::EchoServer(options) => echo_server::run(options).await.map(|()| None),
         }?;
         let Some((report, output)) = report.zip(self.output()) else {

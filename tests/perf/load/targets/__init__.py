@@ -1,1 +1,1 @@
-"""`compare --targets`: measures Meerkat against its performance targets, which are relative to the floor and the peers."""
+"""`compare --targets`: measures Meerkat against its performance targets, which are relative to the peers."""

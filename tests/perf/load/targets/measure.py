@@ -8,7 +8,7 @@ import phones
 from runs import disturbance
 from servers import Unavailable
 
-from .rows import DURABLE_FLOOR, FLOOR, rows
+from .rows import rows
 from .table import Results, details, earlier, summary
 
 # With these, a run takes about ten minutes.
@@ -76,9 +76,7 @@ def plan(chosen, with_before, also=()):
     """Returns the columns to measure for each workload. Targets share their measurements."""
     steps = {}
     for target in (target for targets in chosen.values() for target in targets):
-        as_sum = target.floor == DURABLE_FLOOR and target.workload.name not in phones.ROWS
-        floors = [FLOOR, DURABLE_FLOOR] if as_sum else [target.floor]
-        columns = [*floors, earlier(target.meerkat) if with_before else None, target.meerkat, *target.peers, *also]
+        columns = [earlier(target.meerkat) if with_before else None, target.meerkat, *target.peers, *also]
         planned = steps.setdefault(target.workload, [])
         planned += [column for column in dict.fromkeys(columns) if column and column not in planned]
     return steps
@@ -100,8 +98,7 @@ def with_earlier_binary(options, folder):
 
 def method(options, reports):
     text = (f"Runs per figure: {options.runs}, of {options.duration:g} s each. The server is on core {options.server_core}, "
-            f"and the load tool on core {options.tool_core}.\nMessages at a fixed rate are {SPACING[options.arrivals]}. "
-            "The floor at 500/s is the relay plus one write and `fdatasync`.\n"
+            f"and the load tool on core {options.tool_core}.\nMessages at a fixed rate are {SPACING[options.arrivals]}.\n"
             "The targets' peers keep archives only for phones, whose operations are always at random intervals.\n")
     disturbed = [name for name, runs in reports.items()
                  if any(report.get("scenario") not in (None, "idle") and disturbance(report) > options.quiet_percent

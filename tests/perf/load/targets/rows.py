@@ -6,12 +6,9 @@ from enum import Enum
 import phones
 
 # Columns of `compare`.
-DEFAULT, UNSAVED, POSTGRES = "meerkat-archive", "meerkat", "meerkat-archive-postgres"
-FLOOR, DURABLE_FLOOR = "floor", "floor-sync"
+DEFAULT, POSTGRES = "meerkat-archive", "meerkat-archive-postgres"
 PEERS = ("prosody", "ejabberd")
 ARCHIVING_EJABBERD, ARCHIVING_PROSODY = "ejabberd-archive", "prosody-archive-sqlite"
-# No target for CPU time is lower than this multiple of its floor.
-FLOOR_MARGIN = 1.3
 
 
 class Quantity(Enum):
@@ -34,8 +31,6 @@ class Basis(Enum):
 
     PEER = "of the peer"
     EJABBERD = "of ejabberd"
-    FLOOR = "times the floor"
-    ABOVE_FLOOR = "ms above the floor"
 
 
 @dataclass(frozen=True)
@@ -61,7 +56,6 @@ class Target:
     quantity: Quantity
     limit: float
     basis: Basis | None = None
-    floor: str | None = None
     meerkat: str = DEFAULT
 
     @property
@@ -93,21 +87,19 @@ def rows(options):
     idle_tls = workload("idle-tls", options.idle_sessions, f"{held} --tls starttls --insecure")
     start, message, group = (Workload(name, phones.ACCOUNTS, tuple(phones.command(options))) for name in phones.ROWS)
     return {
-        "phones: app start": [Target(start, Quantity.CPU, 0.03, Basis.EJABBERD, DURABLE_FLOOR)],
-        "phones: chat": [Target(message, Quantity.CPU, 0.15, Basis.EJABBERD, DURABLE_FLOOR)],
-        "phones: group": [Target(group, Quantity.CPU, 0.13, Basis.EJABBERD, DURABLE_FLOOR)],
-        "phones: chat, disk writes": [Target(message, Quantity.DISK, 25, floor=DURABLE_FLOOR)],
-        "phones: group, disk writes": [Target(group, Quantity.DISK, 60, floor=DURABLE_FLOOR)],
+        "phones: app start": [Target(start, Quantity.CPU, 0.03, Basis.EJABBERD)],
+        "phones: chat": [Target(message, Quantity.CPU, 0.15, Basis.EJABBERD)],
+        "phones: group": [Target(group, Quantity.CPU, 0.13, Basis.EJABBERD)],
+        "phones: chat, disk writes": [Target(message, Quantity.DISK, 25)],
+        "phones: group, disk writes": [Target(group, Quantity.DISK, 60)],
         "phones: app start on PostgreSQL": [Target(start, Quantity.STATEMENTS, 8, meerkat=POSTGRES)],
         "phones: chat on PostgreSQL": [Target(message, Quantity.STATEMENTS, 5, meerkat=POSTGRES)],
         "phones: group on PostgreSQL": [Target(group, Quantity.STATEMENTS, 12, meerkat=POSTGRES)],
-        "chat, 100 pairs, 10 in flight each": [Target(chat, Quantity.CPU, 0.12, Basis.PEER, FLOOR)],
-        "the same, `unless-delivered`, no archive": [Target(chat, Quantity.CPU, 2, Basis.FLOOR, FLOOR, UNSAVED)],
-        "chat at 2,000/s; p99": [Target(fast, Quantity.CPU, 0.33, Basis.PEER, FLOOR), Target(fast, Quantity.P99, 5)],
-        "chat at 500/s; p99": [Target(slow, Quantity.CPU, 1.5, Basis.FLOOR, DURABLE_FLOOR), Target(slow, Quantity.P99, 4)],
-        "chat at 500/s, median latency": [Target(slow, Quantity.P50, 0.3, Basis.ABOVE_FLOOR, DURABLE_FLOOR)],
+        "chat, 100 pairs, 10 in flight each": [Target(chat, Quantity.CPU, 0.12, Basis.PEER)],
+        "chat at 2,000/s; p99": [Target(fast, Quantity.CPU, 0.33, Basis.PEER), Target(fast, Quantity.P99, 5)],
+        "chat at 500/s, p99": [Target(slow, Quantity.P99, 4)],
         "login: connect, SCRAM-SHA-1, bind, initial presence, close; 200 accounts in turn, 8 at a time":
-            [Target(login, Quantity.CPU, 0.125, Basis.PEER, FLOOR)],
+            [Target(login, Quantity.CPU, 0.125, Basis.PEER)],
         "a subscription": [Target(subscribe, Quantity.CPU, 0.08, Basis.PEER)],
         "room of 100, per delivery": [Target(room, Quantity.CPU, 0.04, Basis.PEER)],
         "idle session, plain; TLS": [Target(idle, Quantity.MEMORY, 3), Target(idle_tls, Quantity.MEMORY, 10)],

@@ -6,7 +6,7 @@ import phones
 from formatting import markdown, number
 from runs import faults
 
-from .rows import ARCHIVING_EJABBERD, DURABLE_FLOOR, FLOOR, FLOOR_MARGIN, Basis, Quantity, Target
+from .rows import ARCHIVING_EJABBERD, Quantity, Target
 
 
 def earlier(column):
@@ -47,11 +47,8 @@ class Results:
         own = self.median(target.workload, column, target.quantity)
         if own is None or target.basis is None:
             return own
-        other = target.floor if target.basis in (Basis.FLOOR, Basis.ABOVE_FLOOR) else self.peer(target)
-        basis = self.median(target.workload, other, target.quantity)
-        if not basis:
-            return None
-        return own - basis if target.basis is Basis.ABOVE_FLOOR else own / basis
+        basis = self.median(target.workload, self.peer(target), target.quantity)
+        return own / basis if basis else None
 
 
 def figure(workload, report, quantity):
@@ -78,13 +75,12 @@ def figure(workload, report, quantity):
 def summary(rows, results, with_before):
     """Returns the table of targets. A cell has one part for each target of its row."""
     columns = {
-        "floor": lambda target: floor_cell(target, results),
         "Meerkat before": lambda target: median_cell(target, earlier(target.meerkat), results),
         "Meerkat": lambda target: median_cell(target, target.meerkat, results),
         "peer": lambda target: peer_cell(target, results),
         "ratio before": lambda target: ratio_cell(target, earlier(target.meerkat), results),
         "ratio": lambda target: ratio_cell(target, target.meerkat, results),
-        "target": lambda target: limit_cell(target, results),
+        "target": lambda target: limit_cell(target),
         "result": lambda target: verdict(target, results),
     }
     if not with_before:
@@ -113,35 +109,16 @@ def verdict(target, results):
     score = results.score(target, target.meerkat)
     if score is None:
         return "**unknown**"
-    if raised := raised_limit(target, results):
-        return "met" if results.median(target.workload, target.meerkat, Quantity.CPU) <= raised else "**missed**"
     return "met" if score <= target.limit else "**missed**"
 
 
-def raised_limit(target: Target, results: Results) -> float | None:
-    """Returns the CPU time that replaces a target which is too close to the floor."""
-    if target.basis not in (Basis.PEER, Basis.EJABBERD):
-        return None
-    floor, peer = (results.median(target.workload, column, Quantity.CPU) for column in (target.floor, results.peer(target)))
-    return FLOOR_MARGIN * floor if floor and peer and target.limit * peer < FLOOR_MARGIN * floor else None
-
-
-def limit_cell(target: Target, results: Results) -> str:
-    text = f"{target.limit:g} {target.basis.value if target.basis else target.quantity.unit}"
-    return f"{text}, raised to {FLOOR_MARGIN} times the floor" if raised_limit(target, results) else text
+def limit_cell(target: Target) -> str:
+    return f"{target.limit:g} {target.basis.value if target.basis else target.quantity.unit}"
 
 
 def median_cell(target, column, results):
     median = results.median(target.workload, column, target.quantity)
     return number(median) if median is None or target.quantity is Quantity.CPU else f"{number(median)} {target.quantity.unit}"
-
-
-def floor_cell(target, results):
-    if target.floor == DURABLE_FLOOR and target.quantity is Quantity.CPU:
-        relay, durable = (results.median(target.workload, column, target.quantity) for column in (FLOOR, DURABLE_FLOOR))
-        if relay and durable and durable > relay:
-            return f"{number(relay)} + {number(durable - relay)}"
-    return target.floor and median_cell(target, target.floor, results)
 
 
 def peer_cell(target, results):

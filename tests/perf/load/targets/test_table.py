@@ -18,9 +18,9 @@ def chosen(names):
     return choose(SimpleNamespace(**DEFAULTS, rows=names, arrivals="even", idle_sessions=10))
 
 
-def report(cpu=0, p99=0, memory=0, lost=0, p50=0, disk=0, statements=None):
+def report(cpu=0, p99=0, memory=0, lost=0, disk=0, statements=None):
     phase = {"operations": 1, "server": {"cpu_us_per_operation": cpu, "server_disk_bytes_per_operation": disk},
-             "latency_us": {"p50": p50, "p99": p99}, "statements_per_operation": statements}
+             "latency_us": {"p50": 0, "p99": p99}, "statements_per_operation": statements}
     return {"phases": [phase], "findings": {"bytes per session": memory}, "faults": {"lost": lost, "troubles": []}}
 
 
@@ -31,45 +31,32 @@ def table(name, reports, with_before=False):
     return [[cell.strip() for cell in line.split("|")[2:-1]] for line in lines]
 
 
-CHAT = {"floor": [report(2)], "meerkat-archive": [report(30), report(10), report(9)], "meerkat": [report(5)],
-        "prosody": [report(200)], "ejabberd": [report(100)]}
+CHAT = {"meerkat-archive": [report(30), report(10), report(9)], "prosody": [report(200)], "ejabberd": [report(100)]}
 
 
 class Table(unittest.TestCase):
-    def test_the_median_is_compared_with_the_better_peer_or_the_floor(self):
-        self.assertEqual(table("chat", CHAT), [
-            ["2.00", "10.0", "100 (ejabberd)", "0.100", "0.12 of the peer", "met"],
-            ["2.00", "5.00", "100 (ejabberd)", "2.50", "2 times the floor", "**missed**"]])
+    def test_the_median_is_compared_with_the_better_peer(self):
+        self.assertEqual(table("chat", CHAT), [["10.0", "100 (ejabberd)", "0.100", "0.12 of the peer", "met"]])
 
-    def test_the_durable_floor_includes_the_sync_and_latency_has_its_own_verdict(self):
-        reports = {"floor": [report(60)], "floor-sync": [report(118)], "meerkat-archive": [report(177, p99=4100)],
-                   "prosody": [report(273, p99=2000)], "ejabberd": [report(300, p99=1000)]}
-        self.assertEqual(table("chat-rate-500", reports)[:1], [
-            ["60.0 + 58.0", "177; 4.10 ms", "273 (prosody); 2.00 ms", "1.50", "1.5 times the floor; 4 ms", "met; **missed**"]])
-
-    def test_median_latency_may_exceed_the_durable_floor_by_a_constant(self) -> None:
-        for p50, excess, result in ((790, "0.290", "met"), (810, "0.310", "**missed**")):
-            reports = {"floor": [report(p50=100)], "floor-sync": [report(p50=500)], "meerkat-archive": [report(p50=p50)]}
-            self.assertEqual(table("chat-rate-500", reports)[1][-3:], [excess, "0.3 ms above the floor", result])
+    def test_latency_has_its_own_verdict(self):
+        reports = {"meerkat-archive": [report(90, p99=5100)], "prosody": [report(300, p99=2000)],
+                   "ejabberd": [report(400, p99=1000)]}
+        self.assertEqual(table("chat-rate", reports), [
+            ["90.0; 5.10 ms", "300 (prosody); 2.00 ms", "0.300", "0.33 of the peer; 5 ms", "met; **missed**"]])
 
     def test_phones_have_targets_for_cpu_time_disk_writes_and_statements(self) -> None:
-        reports = {"floor-sync": [report(500, disk=12000)], "meerkat-archive": [report(1400, disk=26000)],
+        reports = {"meerkat-archive": [report(1400, disk=26000)],
                    "ejabberd-archive": [report(10000, disk=14000)], "meerkat-archive-postgres": [report(statements=4.5)]}
         self.assertEqual(table("phones-chat", reports), [
-            ["500", "1,400", "10,000 (ejabberd-archive)", "0.140", "0.15 of ejabberd", "met"],
-            ["12.0 KB", "26.0 KB", "14.0 KB", "", "25 KB", "**missed**"],
-            ["", "4.50 statements", "", "", "5 statements", "met"]])
+            ["1,400", "10,000 (ejabberd-archive)", "0.140", "0.15 of ejabberd", "met"],
+            ["26.0 KB", "14.0 KB", "", "25 KB", "**missed**"],
+            ["4.50 statements", "", "", "5 statements", "met"]])
         self.assertEqual(table("phones-chat", {"meerkat-archive": [report(1400)]})[1][-1], "**unknown**")
-
-    def test_a_cpu_target_near_the_floor_is_raised(self) -> None:
-        for cpu, result in ((2590, "met"), (2610, "**missed**")):
-            reports = {"floor-sync": [report(2000)], "meerkat-archive": [report(cpu)], "ejabberd-archive": [report(10000)]}
-            self.assertEqual(table("phones-chat", reports)[0][-2:], ["0.15 of ejabberd, raised to 1.3 times the floor", result])
 
     def test_a_pair_of_contacts_is_two_subscriptions(self):
         reports = {"meerkat-archive": [report(730)], "prosody": [report(9000)], "ejabberd": [report(5700)]}
         self.assertEqual(table("subscribe", reports),
-                         [["", "365", "2,850 (ejabberd)", "0.128", "0.08 of the peer", "**missed**"]])
+                         [["365", "2,850 (ejabberd)", "0.128", "0.08 of the peer", "**missed**"]])
 
     def test_details_have_the_cpu_time_of_a_database(self) -> None:
         on_postgres = report(800)
@@ -81,13 +68,13 @@ class Table(unittest.TestCase):
 
     def test_memory_has_absolute_targets(self):
         reports = {"meerkat-archive": [report(memory=3001)], "idle-tls/meerkat-archive": [report(memory=9900)]}
-        self.assertEqual(table("idle", reports), [["", "3.00 KB; 9.90 KB", "", "", "3 KB; 10 KB", "**missed**; met"]])
+        self.assertEqual(table("idle", reports), [["3.00 KB; 9.90 KB", "", "", "3 KB; 10 KB", "**missed**; met"]])
         shrunk = {"meerkat-archive": [report(memory=-1270)]}
         self.assertEqual(table("idle", shrunk)[0][-1], "**unknown**; **unknown**")
 
     def test_the_earlier_binary_has_its_own_figure_and_ratio(self):
         row = table("chat", CHAT | {"meerkat-archive-before": [report(20)]}, with_before=True)[0]
-        self.assertEqual(row, ["2.00", "20.0", "10.0", "100 (ejabberd)", "0.200", "0.100", "0.12 of the peer", "met"])
+        self.assertEqual(row, ["20.0", "10.0", "100 (ejabberd)", "0.200", "0.100", "0.12 of the peer", "met"])
 
     def test_no_target_is_met_with_faults_or_without_a_measurement(self):
         for change in ({"meerkat-archive": [report(1), report(1, lost=1)]}, {"meerkat-archive": [{"error": "timed out"}]},
@@ -109,8 +96,8 @@ class Plan(unittest.TestCase):
     def test_only_the_needed_servers_run_and_each_only_once(self):
         steps = plan(chosen("chat,chat-rate-500,room,idle"), with_before=False)
         self.assertEqual({workload.name: columns for workload, columns in steps.items()}, {
-            "chat": ["floor", "meerkat-archive", "prosody", "ejabberd", "meerkat"],
-            "chat-rate-500": ["floor", "floor-sync", "meerkat-archive", "prosody", "ejabberd"],
+            "chat": ["meerkat-archive", "prosody", "ejabberd"],
+            "chat-rate-500": ["meerkat-archive", "prosody", "ejabberd"],
             "room": ["meerkat-archive", "prosody", "ejabberd"],
             "idle": ["meerkat-archive"],
             "idle-tls": ["meerkat-archive"]})

@@ -1,10 +1,8 @@
-//! Runs the tool against its stub server and its floor server. The tool must report every injected
-//! fault and no others.
+//! Runs the tool against its stub server. The tool must report every injected fault and no others.
+//! `tests/interop/admin/load_tool` does the same for `phones`, which needs a real server.
 
-use std::io::{self, BufRead, BufReader, Read, Write};
-use std::net::{Shutdown, TcpListener, TcpStream};
+use std::io::{BufRead, BufReader};
 use std::process::{Child, Command, Output, Stdio};
-use std::thread;
 
 use serde_json::Value;
 
@@ -16,17 +14,9 @@ struct Stub {
 }
 
 impl Stub {
-    fn start(faults: &[&str]) -> Stub {
-        Stub::spawn("echo-server", faults)
-    }
-
-    fn floor(options: &[&str]) -> Stub {
-        Stub::spawn("floor-server", options)
-    }
-
-    fn spawn(command: &str, options: &[&str]) -> Stub {
+    fn start(options: &[&str]) -> Stub {
         let mut process = Command::new(TOOL)
-            .args([command, "--port", "0"])
+            .args(["echo-server", "--port", "0"])
             .args(options)
             .stdout(Stdio::piped())
             .spawn()
@@ -64,41 +54,6 @@ impl Stub {
         let report =
             report.unwrap_or_else(|_| panic!("{}", String::from_utf8_lossy(&output.stderr)));
         (output.status.code().unwrap(), report)
-    }
-
-    /// Returns the exit code and the reports of a short run of `phones`.
-    fn phones(&self, arguments: &str) -> (i32, Vec<Value>) {
-        let command = format!("phones --accounts 20 --warmup 0 --duration 0.4 {arguments}");
-        let output = self.run(&command.split(' ').collect::<Vec<_>>());
-        eprintln!("{}", String::from_utf8_lossy(&output.stderr));
-        let reports = serde_json::Deserializer::from_slice(&output.stdout).into_iter();
-        (
-            output.status.code().unwrap(),
-            reports.map(Result::unwrap).collect(),
-        )
-    }
-
-    /// Puts a proxy before the server that replaces text in its output.
-    fn replacing(mut self, from: &'static str, to: &'static str) -> Stub {
-        let address = format!("127.0.0.1:{}", self.port);
-        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
-        self.port = listener.local_addr().unwrap().port().to_string();
-        thread::spawn(move || {
-            for mut client in listener.incoming().flatten() {
-                let mut server = TcpStream::connect(&address).unwrap();
-                let mut upstream = (client.try_clone().unwrap(), server.try_clone().unwrap());
-                thread::spawn(move || io::copy(&mut upstream.0, &mut upstream.1));
-                thread::spawn(move || {
-                    let mut buffer = vec![0; 1 << 18];
-                    while let Ok(bytes @ 1..) = server.read(&mut buffer) {
-                        let text = String::from_utf8_lossy(&buffer[..bytes]);
-                        client.write_all(text.replace(from, to).as_bytes())?;
-                    }
-                    client.shutdown(Shutdown::Both)
-                });
-            }
-        });
-        self
     }
 }
 
@@ -307,129 +262,4 @@ fn accounts_are_printed_for_import() {
         .unwrap();
     let expected = "jid,password\nload0@montague.example,p\nload1@montague.example,p\n";
     assert_eq!(String::from_utf8(output.stdout).unwrap(), expected);
-}
-
-#[test]
-fn floor_relays_chat_without_faults() {
-    let floor = Stub::floor(&[]);
-    // These windows exceed the read buffer, so that reads end within a message.
-    for workload in [
-        &["chat", "--pairs", "1", "--window", "300", "--size", "10000"][..],
-        &["many-to-one", "--senders", "3", "--window", "1000"],
-    ] {
-        let (code, report) = floor.report(workload);
-        assert_eq!(code, 0, "{report}");
-        assert!(report["phases"][0]["operations"].as_u64().unwrap() > 10);
-    }
-}
-
-#[test]
-fn floor_completes_scram_logins_with_presence() {
-    let login = [
-        "login",
-        "--accounts",
-        "3",
-        "--mechanism",
-        "scram-sha-1",
-        "--presence",
-        "--await-echo",
-    ];
-    let (code, report) = Stub::floor(&[]).report(&login);
-    assert_eq!(code, 0, "{report}");
-    assert!(report["phases"][0]["operations"].as_u64().unwrap() > 3);
-
-    let output = Stub::floor(&["--password", "another"]).run(&login);
-    assert_eq!(output.status.code(), Some(3));
-    assert!(String::from_utf8_lossy(&output.stderr).contains("signature is wrong"));
-}
-
-#[test]
-fn floor_saves_messages_in_a_new_file() {
-    let folder = tempfile::tempdir().unwrap();
-    let journal = folder.path().join("journal");
-    let sync = ["--sync", journal.to_str().unwrap()];
-    let (code, report) = Stub::floor(&sync).report(&["chat", "--pairs", "1", "--rate", "100"]);
-    assert_eq!(code, 0, "{report}");
-    let saved = std::fs::read_to_string(&journal).unwrap();
-    let timed = report["phases"][0]["latency_us"]["count"].as_u64().unwrap();
-    assert!(timed > 0 && saved.matches("</message>").count() as u64 >= timed);
-
-    let second = Command::new(TOOL)
-        .args(["floor-server", "--port", "0"])
-        .args(sync)
-        .output()
-        .unwrap();
-    assert_eq!(second.status.code(), Some(3));
-    assert!(std::fs::read_to_string(&journal).unwrap() == saved);
-}
-
-#[test]
-fn floor_serves_every_operation_of_phones() {
-    let (code, reports) = Stub::floor(&[]).phones("reconnect,setup,start,chat,group,mixed");
-    assert_eq!(code, 0, "{reports:?}");
-    let expected = [
-        ("reconnect", 20),
-        ("setup", 20),
-        ("start", 4),
-        ("chat", 8),
-        ("group", 2),
-        ("mixed", 14),
-    ];
-    assert_eq!(reports.len(), expected.len());
-    for (report, (name, operations)) in reports.iter().zip(expected) {
-        assert_eq!(report["scenario"], format!("phones-{name}"));
-        assert_eq!(report["phases"][0]["operations"], operations, "{report}");
-    }
-    assert_eq!(reports[4]["phases"][0]["latency_us"]["count"], 2 * 19);
-}
-
-#[test]
-fn floor_saves_what_phones_need_to_be_durable() {
-    let folder = tempfile::tempdir().unwrap();
-    let journal = folder.path().join("journal");
-    let floor = Stub::floor(&["--sync", journal.to_str().unwrap()]);
-    assert_eq!(floor.phones("chat,group --separate-writes").0, 0);
-    let saved = std::fs::read_to_string(&journal).unwrap();
-    let count = |text| saved.matches(text).count();
-    assert_eq!(count("<composing "), 0);
-    assert_eq!(count("<encrypted "), 8 + 2);
-    assert_eq!(count("<received "), 8);
-    assert_eq!(count("<displayed xmlns='urn:xmpp:chat-markers"), 8 + 2 * 4);
-    assert_eq!(count("<publish "), 8 + 2 * 4);
-}
-
-#[test]
-fn phones_detect_faults() {
-    // The third group of an ID is 4002 for a receipt, 4003 for a publish, and from 4004 for markers.
-    let cases = [
-        ("chat", "-4002-8", "-none-8", "lost"),
-        ("chat", "-4003-8", "-none-8", "lost"),
-        ("group", "-4005-8", "-4004-8", "duplicated"),
-        ("chat", "<a xmlns", "<b xmlns", "unacknowledged"),
-        ("reconnect", "queryid='page-", "queryid='", "errors"),
-        (
-            "reconnect",
-            "<presence ",
-            "<presence type='error' ",
-            "errors",
-        ),
-    ];
-    thread::scope(|scope| {
-        for (operation, from, to, name) in cases {
-            scope.spawn(move || {
-                let floor = Stub::floor(&[]).replacing(from, to);
-                let (code, reports) = floor.phones(&format!("{operation} --drain 2"));
-                assert_eq!(code, 1, "{from}");
-                assert!(fault(&reports[0], name) > 0, "{from}: {reports:?}");
-            });
-        }
-    });
-}
-
-#[test]
-fn hook_runs_around_each_interval() {
-    let arguments = ["phones", "reconnect", "--accounts", "20", "--hook", "echo"];
-    let output = Stub::floor(&[]).run(&arguments);
-    let calls = String::from_utf8_lossy(&output.stderr);
-    assert_eq!(calls, "begin phones-reconnect\nend phones-reconnect\n");
 }

@@ -17,7 +17,7 @@ use crate::error::{LoadError, Result};
 use crate::options::{Mechanism, TlsMode};
 
 /// The namespace of SASL negotiation.
-pub const SASL: &str = "urn:ietf:params:xml:ns:xmpp-sasl";
+const SASL: &str = "urn:ietf:params:xml:ns:xmpp-sasl";
 
 /// The parameters of a login.
 #[derive(Clone, Copy)]
@@ -257,7 +257,7 @@ pub(super) fn expect(answer: &[u8], beginning: &str, step: &'static str) -> Resu
 }
 
 /// Returns the decoded content of a SASL element.
-pub fn sasl_text(stanza: &[u8], element: &str) -> Result<String> {
+fn sasl_text(stanza: &[u8], element: &str) -> Result<String> {
     let encoded = scan::texts(stanza, element).next().unwrap_or_default();
     let decoded = BASE64
         .decode(encoded.trim())

@@ -103,18 +103,11 @@ impl Exchange {
             .zip(&signature)
             .map(|(key, mask)| key ^ mask)
             .collect();
-        let server_signature = keys.server_signature(self.algorithm, &signed);
+        let server_signature = BASE64.encode(self.algorithm.hmac(&keys.server, signed.as_bytes()));
         Ok((
             Proven { server_signature },
             format!("{without_proof},p={}", BASE64.encode(proof)),
         ))
-    }
-}
-
-impl Keys {
-    /// Returns the server's signature of an exchange's messages, in base64.
-    pub fn server_signature(&self, algorithm: Algorithm, signed: &str) -> String {
-        BASE64.encode(algorithm.hmac(&self.server, signed.as_bytes()))
     }
 }
 
@@ -154,7 +147,7 @@ fn keyed<M: Mac + KeyInit>(key: &[u8], data: &[u8]) -> Vec<u8> {
 }
 
 /// Derives the keys of a password. `salt` is in base64.
-pub fn derive(algorithm: Algorithm, password: &str, salt: &str, iterations: u32) -> Result<Keys> {
+fn derive(algorithm: Algorithm, password: &str, salt: &str, iterations: u32) -> Result<Keys> {
     let raw = BASE64
         .decode(salt)
         .map_err(|_| LoadError::Scram("the salt is not base64"))?;

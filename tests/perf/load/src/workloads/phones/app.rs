@@ -34,7 +34,7 @@ impl App {
     pub async fn log_in(shared: Arc<Shared>, phone: usize) -> Result<App> {
         let options = LoginOptions {
             account: shared.account(phone),
-            resource: &shared.population.resource(phone),
+            resource: &format!("phone.{phone}"),
             presence: false,
             acknowledge_every: Some(1),
         };

@@ -319,7 +319,8 @@ mod tests {
     #[test]
     fn first_start_may_receive_a_group_message_that_is_in_flight() {
         let (commands, _received) = mpsc::channel(8);
-        let mut ledger = Ledger::new(Population::SMALLEST, &vec![commands; ROOM_MEMBERS]);
+        let population = Population::new(ROOM_MEMBERS).unwrap();
+        let mut ledger = Ledger::new(population, &vec![commands; ROOM_MEMBERS]);
         (1..ROOM_MEMBERS).for_each(|phone| ledger.set_online(phone));
         let id = ledger.begin_exchange(Kind::Group, Instant::now()).unwrap();
         ledger.begin_start();

@@ -13,27 +13,9 @@ const SHIFT: usize = 7;
 pub struct Population(usize);
 
 impl Population {
-    pub const SMALLEST: Population = Population(ROOM_MEMBERS);
-
     pub fn new(phones: usize) -> Option<Population> {
         let is_valid = (1..=PHONES_MAX).contains(&phones) && phones.is_multiple_of(ROOM_MEMBERS);
         is_valid.then_some(Population(phones))
-    }
-
-    pub fn phones(self) -> usize {
-        self.0
-    }
-
-    /// Returns the phone's resource, from which the floor derives its contacts and rooms.
-    pub fn resource(self, phone: usize) -> String {
-        format!("phone.{phone}.{}", self.0)
-    }
-
-    pub fn of_resource(resource: &str) -> Option<(Population, usize)> {
-        let (phone, phones) = resource.strip_prefix("phone.")?.split_once('.')?;
-        let population = Population::new(phones.parse().ok()?)?;
-        let phone = phone.parse().ok()?;
-        (phone < population.0).then_some((population, phone))
     }
 
     /// Returns the ten next phones, then the ten previous ones. Among 20 phones, these are only 19.
