@@ -1,14 +1,10 @@
 """The logins of the test's accounts."""
 import contextlib
-import ssl
 
+from meerkat_tests.blocking import TRUSTING
 from meerkat_tests.stream import Stream
 
 PASSWORD = "secret"
-
-# Servers of the rehearsal have signed their certificates themselves.
-TRUSTING = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-TRUSTING.check_hostname, TRUSTING.verify_mode = False, ssl.CERT_NONE
 
 
 @contextlib.asynccontextmanager

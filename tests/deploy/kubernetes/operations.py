@@ -10,9 +10,10 @@ from pathlib import Path
 import cert_manager
 import control_plane
 import network
-from client import PASSWORD, TRUSTING
+from client import PASSWORD
 from dns import NameServer
 from kubelet import Kubelet
+from meerkat_tests.blocking import TRUSTING
 from meerkat_tests.chatting import Chat, Service, User
 from proxy import Proxy
 

@@ -1,9 +1,9 @@
 """Several containers that become one cluster by their host names, as they are started and whatever is late."""
 import re
 
-from harness.client import Client
 from harness.lab import DATABASE
 from health_check import check_control_d
+from meerkat_tests.blocking import Client
 
 from . import check
 
@@ -55,7 +55,7 @@ def three_nodes_in_any_order(lab):
         one.ctl("account", "registerUser", "--domain", "localhost", "--username", user, "--password", "b")
     romeo, juliet = Client(two.address, "romeo", "b"), Client(three.address, "juliet", "b")
     romeo.send("<message to='juliet@localhost' type='chat'><body>But soft</body></message>")
-    juliet.read_until("<body>But soft</body>")
+    juliet.wait_for("But soft")
 
 
 @check

@@ -1,8 +1,9 @@
 """Nodes that leave, are taken out, or are all that is left."""
 import time
 
-from harness.client import Client
 from harness.docker import PATIENCE
+from meerkat_tests.blocking import Client
+from meerkat_tests.stream import Refused
 
 from . import check
 from .cluster import assert_one_cluster, running_db_nodes
@@ -70,6 +71,6 @@ def _wait_for_logins(survivor):
         try:
             Client(survivor.address, "juliet", "b")
             return
-        except (AssertionError, OSError) as refused:
+        except (Refused, OSError) as refused:
             assert time.monotonic() < until, f"no login ({refused}), and `cluster status` says:\n{status}"
             time.sleep(1)

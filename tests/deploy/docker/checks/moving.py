@@ -4,8 +4,8 @@ import subprocess
 
 from guide import Guide
 from harness import images
-from harness.client import Client
 from harness.docker import CLIENT, Container, docker
+from meerkat_tests.blocking import Client
 
 from . import check
 
@@ -33,7 +33,7 @@ def import_guide(lab):
         assert done.returncode == 0, done.stdout + done.stderr
         server = Container(name, "meerkat").wait_until_ready()
         with Client(server.address, "juliet", PASSWORD, DOMAIN) as juliet:
-            juliet.read_until("before the move")
+            juliet.wait_for("before the move")
         # Root ran the import, so this fails unless the files were given to the server's user.
         server.ctl("account", "registerUser", "--domain", DOMAIN, "--username", "romeo", "--password", PASSWORD)
         server.ctl("upload", "test")

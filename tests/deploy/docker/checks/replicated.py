@@ -5,10 +5,10 @@ import tempfile
 import time
 from pathlib import Path
 
-from harness.client import Client
 from harness.conversation import Conversation, clock
 from harness.docker import PATIENCE, docker
 from harness.lab import COOKIE
+from meerkat_tests.blocking import Client
 from meerkat_tests.waiting import retry
 
 from . import check
@@ -226,24 +226,23 @@ def write_missed_data(node):
     with log_in(node, "mercutio") as mercutio:
         mercutio.send("<message to='romeo@localhost' type='chat'><body>A plague on both your houses</body></message>")
         # The server answers a later IQ only after it has saved the message (delivery: sender-order).
-        mercutio.send("<iq type='get' id='after-the-message' to='localhost'><ping xmlns='urn:xmpp:ping'/></iq>")
-        mercutio.read_until("after-the-message")
+        mercutio.ask("get", "<ping xmlns='urn:xmpp:ping'/>", "localhost")
 
 
 def assert_caught_up(returned, other):
     with log_in(returned, "mercutio") as mercutio:
-        mercutio.send("<iq type='set' id='archive'><query xmlns='urn:xmpp:mam:2'/></iq>")
-        archive = mercutio.read_until("<fin")
+        _, results = mercutio.ask("set", "<query xmlns='urn:xmpp:mam:2'/>")
+    archive = [result.findtext(".//{*}body") for result in results]
     assert archive.count("A plague on both your houses") == 1, f"the archive on {returned.host} is {archive}"
     assert_chat(returned, other)
 
 
 def assert_chat(romeos_node, juliets_node):
     # The text is unique, because these clients acknowledge nothing and may get earlier messages again.
-    body = f"<body>But soft {time.monotonic_ns()}</body>"
+    body = f"But soft {time.monotonic_ns()}"
     with log_in(romeos_node, "romeo") as romeo, log_in(juliets_node, "juliet") as juliet:
-        romeo.send(f"<message to='juliet@localhost' type='chat'>{body}</message>")
-        juliet.read_until(body)
+        romeo.send(f"<message to='juliet@localhost' type='chat'><body>{body}</body></message>")
+        juliet.wait_for(body)
 
 
 def register(node, *users):

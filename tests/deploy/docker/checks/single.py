@@ -2,11 +2,11 @@
 import time
 
 import speed
-from harness.client import Client
 from harness.docker import docker
 from harness.images import REPOSITORY
 from harness.lab import DATABASE, PASSWORD
 from health_check import check_control_d
+from meerkat_tests.blocking import Client
 
 from . import check
 
@@ -29,8 +29,8 @@ def unconfigured_server_works_and_stops_in_time(lab):
     begun = time.monotonic()
     assert server.stop(grace_seconds=60) == 0, "it did not end by itself"
     speed.assert_under("the stop", time.monotonic() - begun, GRACE_SECONDS)
-    end = client.read_to_end()
-    assert "<system-shutdown" in end and end.endswith("</stream:stream>"), f"the client's stream ended with {end!r}"
+    assert "system-shutdown" in (error := client.read_to_end()), error
+    assert (closing_tag := client.read_to_end()) == "the stream ended: []", closing_tag
 
 
 @check

@@ -7,7 +7,7 @@ import subprocess
 import urllib.request
 from dataclasses import dataclass
 
-from .client import Client
+from meerkat_tests.blocking import TRUSTING, Client
 
 PASSWORD = "a secret of the test"
 
@@ -28,14 +28,13 @@ def upload(user, port=5222, domain="localhost", ca=None):
     """Uploads a random file (XEP-0363). With `ca`, the certificate of the HTTPS port is verified."""
     content = secrets.token_bytes(200_000)
     with Client(domain, user, PASSWORD, domain, port) as client:
-        client.send(f"<iq type='get' id='slot' to='upload.{domain}'><request xmlns='urn:xmpp:http:upload:0' filename='a.bin' "
-                    f"size='{len(content)}' content-type='application/octet-stream'/></iq>")
-        slot = client.read_until("</iq>").replace("&amp;", "&")
-    put, get = (re.search(f"<{method} url='([^']+)'", slot) for method in ("put", "get"))
-    assert put and get, f"no slot: {slot}"
-    headers = {"Content-Type": "application/octet-stream", **dict(re.findall("<header name='([^']+)'>([^<]*)", slot))}
-    urllib.request.urlopen(urllib.request.Request(put[1], content, headers, method="PUT"), context=_tls(ca), timeout=30).close()
-    return Upload(get[1], content)
+        result, _ = client.ask("get", f"<request xmlns='urn:xmpp:http:upload:0' filename='a.bin' size='{len(content)}' "
+                                      "content-type='application/octet-stream'/>", f"upload.{domain}")
+    put, get = result.find("*/{*}put"), result.find("*/{*}get")
+    headers = {"Content-Type": "application/octet-stream"} | {header.get("name"): header.text for header in put}
+    request = urllib.request.Request(put.get("url"), content, headers, method="PUT")
+    urllib.request.urlopen(request, context=_tls(ca), timeout=30).close()
+    return Upload(get.get("url"), content)
 
 
 def chat(sender, recipient, text, ports=(5222, 5222), domain="localhost", ca=None):
@@ -45,7 +44,7 @@ def chat(sender, recipient, text, ports=(5222, 5222), domain="localhost", ca=Non
                    *([] if ca else ["--no-tls-verify"]), f"{recipient}@{domain}"]
         trust = ["env", f"SSL_CERT_FILE={ca}"] if ca else []
         subprocess.run([*trust, *command], input=text, text=True, check=True, timeout=60)
-        client.read_until(text)
+        client.wait_for(text)
 
 
 def certificate(host, port, ca, name=None):
@@ -55,7 +54,4 @@ def certificate(host, port, ca, name=None):
 
 
 def _tls(ca):
-    context = ssl.create_default_context(cafile=ca)
-    if not ca:
-        context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
-    return context
+    return ssl.create_default_context(cafile=ca) if ca else TRUSTING

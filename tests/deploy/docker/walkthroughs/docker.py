@@ -4,11 +4,11 @@ import tarfile
 import urllib.request
 
 from harness import images, users
-from harness.client import Client
 from harness.docker import Container, docker
 from harness.internet import MACHINE
 from harness.users import PASSWORD
 from harness.workstation import ACME_CA, run_with_password
+from meerkat_tests.blocking import Client
 
 from .page import container_sections
 
