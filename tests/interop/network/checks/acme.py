@@ -242,10 +242,13 @@ async def acme_gives_a_cluster_one_certificate_whichever_node_is_challenged():
     pebble = await Pebble().start()
     nodes = await asyncio.gather(*(node.start() for node in await cluster(pebble, lambda _: "")))
     await nodes[0].until_status(lambda status: status["error"])
-    nodes[2].publish(*ALL_NAMES)
-    await nodes[0].ctl(f"certificate renew {nodes[0].domain}")
+    # Any node may get the lease and place the order. The two others then answer a challenge each.
+    for node, label in zip(nodes, ALL_NAMES, strict=True):
+        node.publish(label)
+    status = await nodes[0].data(f"certificate renew {nodes[0].domain}")
+    assert sorted(status["names"]) == names(nodes[0], *ALL_NAMES)
     assert len({await node.until_shown() for node in nodes}) == 1 and pebble.orders() == pebble.issued() == 1
-    assert ["obtained a certificate" in node.log() for node in nodes] == [True, False, False]
+    assert sum("obtained a certificate" in node.log() for node in nodes) == 1
 
     # A node with another seal key reports it, and does not replace the certificate of the others.
     await nodes[1].stop(signal.SIGTERM)
