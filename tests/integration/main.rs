@@ -1,10 +1,10 @@
-//! The integration tests. They are one program, because each program links the whole server.
+//! The tests that need a service, the real binaries or a simulated cluster. They are one program,
+//! because each program links the whole server.
 //!
-//! `tests/run` runs each module as a job of its own, but `cargo test` runs all in one process. No
-//! test may therefore change process-wide state, such as the environment or the global logger.
+//! `tests/run` runs each module as a job of its own, but Cargo runs all in one process. No test
+//! may therefore change process-wide state, such as the environment or the global logger.
 
 mod access;
-mod admin;
 mod availability;
 mod boundaries;
 mod cluster;
@@ -19,9 +19,6 @@ mod outages;
 mod ports;
 mod postgres;
 mod redis;
-mod repo;
-mod scenarios_fail;
 mod store_faults;
 mod stores;
-mod units;
 mod uploads;

@@ -2,8 +2,8 @@
 //!
 //! The command line supports the common options of Rust's test runner: `cargo test --test scenarios
 //! -- presence --skip slow`, `--exact`, `--list`, `--test-threads N`. `SCENARIO_LOG=debug` also
-//! prints the server's log, which is most useful with a single scenario. `--replicated` runs the
-//! scenarios on the replicated store instead of the memory store.
+//! prints the server's log, which is most useful with a single scenario. `--on SETUP` runs the
+//! scenarios on two nodes or on the replicated store, instead of one node with the memory store.
 
 use std::panic::AssertUnwindSafe;
 use std::path::{Path, PathBuf};
@@ -12,6 +12,7 @@ use std::sync::Mutex;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Instant;
 
+use meerkat_base::testing::workspace;
 use meerkat_tests::in_process::server::StoreKind;
 use meerkat_tests::scenario::{notice_panics, run_file};
 
@@ -36,12 +37,19 @@ const ALONE: [&str; 5] = [
 /// node. On three nodes, the room has another owner.
 const NOT_ON_THREE_NODES: &str = "push/room_waits_for_capacity";
 
+/// The values of `--on`, with the number of nodes and their store. The first is the default.
+/// Connections alternate between the first two nodes.
+const SETUPS: [(&str, usize, StoreKind); 4] = [
+    ("one-node", 1, StoreKind::Memory),
+    ("two-nodes", 2, StoreKind::Memory),
+    ("one-replica", 1, StoreKind::Replicated),
+    ("three-replicas", 3, StoreKind::Replicated),
+];
+
 struct Case {
-    /// `routing/headline_to_the_bare_address`, `routing/headline_to_the_bare_address on two nodes`.
+    /// For example, `routing/headline_to_the_bare_address`.
     name: String,
-    file: String,
     path: PathBuf,
-    /// Number of nodes in the cluster. Connections alternate between the first two.
     nodes: usize,
     store: StoreKind,
 }
@@ -55,16 +63,17 @@ struct Arguments {
     /// Run only ignored tests, which selects no scenario.
     ignored: bool,
     threads: Option<usize>,
-    replicated: bool,
+    setup: Option<String>,
 }
 
 fn main() -> ExitCode {
     let arguments = arguments(std::env::args().skip(1));
-    let all = if arguments.replicated {
-        replicated_cases()
-    } else {
-        cases()
+    let wanted = arguments.setup.as_deref().unwrap_or(SETUPS[0].0);
+    let Some((_, nodes, store)) = SETUPS.into_iter().find(|(name, ..)| *name == wanted) else {
+        eprintln!("--on takes one of {:?}", SETUPS.map(|(name, ..)| name));
+        return ExitCode::FAILURE;
     };
+    let all = cases(nodes, store);
     let found = all.len();
     let cases: Vec<Case> = all
         .into_iter()
@@ -81,7 +90,7 @@ fn main() -> ExitCode {
     println!("\nrunning {} tests", cases.len());
     let started = Instant::now();
     // On the replicated store, a scenario's clock advances only while the whole process is idle.
-    let threads = arguments.replicated.then_some(1).or(arguments.threads);
+    let threads = (store == StoreKind::Replicated).then_some(1).or(arguments.threads);
     let failures = run(&cases, threads);
     if !failures.is_empty() {
         println!("\nfailures:\n");
@@ -142,7 +151,7 @@ fn run(cases: &[Case], threads: Option<usize>) -> Vec<(String, String)> {
 }
 
 fn run_case(case: &Case) -> Option<String> {
-    let file = format!("tests/scenarios/{}.scenario", case.file);
+    let file = format!("tests/scenarios/{}.scenario", case.name);
     let scenario = || run_file(&case.path, &file, case.nodes, case.store);
     match std::panic::catch_unwind(AssertUnwindSafe(scenario)) {
         Ok(Ok(())) => None,
@@ -180,7 +189,7 @@ fn arguments(mut args: impl Iterator<Item = String>) -> Arguments {
         };
         match option.as_str() {
             "--exact" => arguments.exact = true,
-            "--replicated" => arguments.replicated = true,
+            "--on" => arguments.setup = value.or_else(|| args.next()),
             "--list" => arguments.list = true,
             "--ignored" => arguments.ignored = true,
             "--skip" => arguments.skip.extend(value.or_else(|| args.next())),
@@ -198,60 +207,20 @@ fn arguments(mut args: impl Iterator<Item = String>) -> Arguments {
     arguments
 }
 
-fn cases() -> Vec<Case> {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("scenarios");
+fn cases(nodes: usize, store: StoreKind) -> Vec<Case> {
+    let root = workspace().join("tests/scenarios");
     let mut cases = Vec::new();
-    for topic in folder(&root) {
-        for path in folder(&topic)
-            .into_iter()
-            .filter(|path| path.extension().is_some_and(|e| e == "scenario"))
-        {
-            let name = path
-                .strip_prefix(&root)
-                .expect("below the directory")
-                .with_extension("");
-            let name = name.display().to_string();
-            cases.push(Case {
-                file: name.clone(),
-                name: name.clone(),
-                path: path.clone(),
-                nodes: 1,
-                store: StoreKind::Memory,
-            });
-            if !ALONE.iter().any(|alone| name.starts_with(alone)) {
-                cases.push(Case {
-                    file: name.clone(),
-                    name: format!("{name} on two nodes"),
-                    path,
-                    nodes: 2,
-                    store: StoreKind::Memory,
-                });
-            }
+    for path in folder(&root).iter().flat_map(|topic| folder(topic)) {
+        let file = path.strip_prefix(&root).expect("below the directory");
+        let name = file.with_extension("").display().to_string();
+        let is_excluded = (nodes > 1 && ALONE.iter().any(|alone| name.starts_with(alone)))
+            || (nodes == 3 && name == NOT_ON_THREE_NODES);
+        if path.extension().is_some_and(|e| e == "scenario") && !is_excluded {
+            cases.push(Case { name, path, nodes, store });
         }
     }
     cases.sort_by(|a, b| a.name.cmp(&b.name));
     cases
-}
-
-/// Returns the same cases on one and on three replicas.
-fn replicated_cases() -> Vec<Case> {
-    let on_replicas = |case: Case| {
-        let (nodes, suffix) = match case.nodes {
-            1 => (1, "one replica"),
-            _ => (3, "three replicas"),
-        };
-        Case {
-            name: format!("{} on {suffix}", case.file),
-            nodes,
-            store: StoreKind::Replicated,
-            ..case
-        }
-    };
-    cases()
-        .into_iter()
-        .filter(|case| case.nodes == 1 || case.file != NOT_ON_THREE_NODES)
-        .map(on_replicas)
-        .collect()
 }
 
 fn folder(path: &Path) -> Vec<PathBuf> {

@@ -322,7 +322,7 @@ mod tests {
         stream.write_all(b"GET /healthz HT").await.unwrap();
         // No response is expected, since the request was incomplete.
         let read = stream.read(&mut [0; 64]).await;
-        assert_matches!(read, Ok(0) | Err(_), "{read:?}");
+        assert_matches!(read, Ok(0) | Err(_));
         assert!(started.elapsed() >= IDLE && started.elapsed() < 2 * IDLE);
     }
 

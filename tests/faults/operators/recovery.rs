@@ -207,9 +207,7 @@ impl World {
                 });
                 assert_matches!(
                     removed,
-                    Some(Ok(_) | Err(ActionError::UnknownNode(_))),
-                    "{removed:?}"
-                );
+                    Some(Ok(_) | Err(ActionError::UnknownNode(_))));
             }
         }
         let stored = used

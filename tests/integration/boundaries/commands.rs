@@ -7,7 +7,7 @@ use serde_json::{Map, Value, json};
 use super::observation::Crossing;
 use super::tables::{Kind, Site};
 use super::world::{HOME, World};
-use crate::admin::samples;
+use meerkat_tests::samples;
 
 /// The forms in which a JSON argument can have an address.
 const JSON_ADDRESSES: [&str; 3] = [r#"["@"]"#, r#"[{"jid":"@"}]"#, r#"{"jid":"@"}"#];

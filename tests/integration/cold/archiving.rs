@@ -140,9 +140,7 @@ async fn node_without_the_lease_moves_nothing() {
         .await;
     assert_matches!(
         slept,
-        Err(meerkat_storage::StoreError::Conflict(_)),
-        "{slept:?}"
-    );
+        Err(meerkat_storage::StoreError::Conflict(_)));
     assert_eq!(fixture.catalogue().await, []);
 }
 

@@ -93,7 +93,7 @@ async fn s3_outage_never_yields_an_incomplete_page() {
             )
             .await;
         if kind == Kind::Sqlite {
-            assert_matches!(moving, Err(StoreError::Unavailable(_)), "{moving:?}");
+            assert_matches!(moving, Err(StoreError::Unavailable(_)));
         }
         assert_eq!(fixture.catalogue().await, files);
         server.control("start");

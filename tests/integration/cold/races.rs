@@ -41,7 +41,7 @@ async fn deletion_during_a_move_leaves_no_file() {
         let moved = uploads
             .interrupt(moving, fixture.remove_account(ROMEO))
             .await;
-        assert_matches!(moved, Err(StoreError::Conflict(_)), "{moved:?}");
+        assert_matches!(moved, Err(StoreError::Conflict(_)));
         cold.compact(&mut lease, fixture.now)
             .await
             .expect("compacts");

@@ -99,7 +99,7 @@ async fn database_restart_loses_nothing_and_is_overcome_in_time() {
         tokio::time::sleep(Duration::from_secs(7)).await;
         let started = Instant::now();
         let refused = save(&store, &[load.owner], "while it is away").await;
-        assert_matches!(refused, Err(StoreError::Unavailable(_)), "{refused:?}");
+        assert_matches!(refused, Err(StoreError::Unavailable(_)));
         speed::assert_under("the refusal", started.elapsed(), Duration::from_secs(1));
         let report = refused
             .map_err(|error| error.to_string())

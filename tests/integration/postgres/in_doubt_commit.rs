@@ -67,7 +67,7 @@ async fn a_commit_that_another_node_has_seen_is_never_undone() {
     let doubt = pair.save_in_doubt("unanswered").await;
     let seen = waiting(&pair.direct, pair.romeo).await["unanswered"];
     let refused = save(&pair.proxied, &[pair.romeo], "refused").await;
-    assert_matches!(refused, Err(StoreError::Unavailable(_)), "{refused:?}");
+    assert_matches!(refused, Err(StoreError::Unavailable(_)));
 
     pair.reconnect();
     assert_eq!(doubt.outcome().await, Outcome::Committed(vec![seen]));
@@ -109,7 +109,7 @@ async fn another_write_without_a_reply_is_in_doubt_and_stays() {
     pair.proxy
         .arm("COMMIT", Fault::SwallowReply, Some(Route::Closed));
     let created = create(&pair.proxied, "juliet@example.com").await;
-    assert_matches!(created, Err(StoreError::InDoubt(_)), "{created:?}");
+    assert_matches!(created, Err(StoreError::InDoubt(_)));
     pair.reconnect();
     eventually(async || pair.proxied.health().await).await;
     assert!(

@@ -67,7 +67,7 @@ async fn writes_in_progress_are_not_acknowledged_by_the_old_primary() {
     created.expect("creates");
     leased.expect("asks").expect("it is free");
     // A slow machine may not finish the lookup in time.
-    assert_matches!(saved, Ok(()) | Err(StoreError::InDoubt(_)), "{saved:?}");
+    assert_matches!(saved, Ok(()) | Err(StoreError::InDoubt(_)));
     assert_eq!(count(&split.new, MESSAGES).await, i64::from(saved.is_ok()));
     for written in [
         "SELECT count(*) FROM account WHERE jid = 'juliet@example.com'",

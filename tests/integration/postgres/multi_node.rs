@@ -174,7 +174,7 @@ async fn concurrent_account_creation_succeeds_once() {
             (Ok(_), Err(refused)) | (Err(refused), Ok(_)) => refused,
             both => panic!("{both:?}"),
         };
-        assert_matches!(refused, StoreError::Conflict(_), "{refused:?}");
+        assert_matches!(refused, StoreError::Conflict(_));
     }
 }
 

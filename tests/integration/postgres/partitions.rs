@@ -350,7 +350,7 @@ async fn partition_is_kept_while_any_of_its_messages_is_retained() {
     .await;
     store.release(&held).await.expect("releases");
     let refused = store.maintain_archives(&held, &both).await;
-    assert_matches!(refused, Err(StoreError::Conflict(_)), "{refused:?}");
+    assert_matches!(refused, Err(StoreError::Conflict(_)));
     assert_eq!(archive(&store, romeo).await.len(), 40);
     // The current month is kept, even if a wrong clock puts it far in the past.
     let maintained = store

@@ -68,7 +68,7 @@ async fn a_silent_primary_fails_the_health_check_and_its_replacement_is_used_in_
     let romeo = pair.romeo;
     let pending = tokio::spawn(async move { save(&store, &[romeo], "pending").await });
     let health = pair.proxied.health().await;
-    assert_matches!(health, Err(StoreError::Unavailable(_)), "{health:?}");
+    assert_matches!(health, Err(StoreError::Unavailable(_)));
 
     pair.proxy.route(Route::To(PostgresServer::shared().port()));
     let replaced = Instant::now();

@@ -129,7 +129,7 @@ async fn upgrade_cannot_be_finished_while_an_older_server_runs() {
         "{message}"
     );
     let message = tools::finish(&options(&url)).await;
-    assert_matches!(message, Err(StoreError::Conflict(_)), "{message:?}");
+    assert_matches!(message, Err(StoreError::Conflict(_)));
 
     older.abort();
     assert!(older.await.is_err_and(|error| error.is_cancelled()));
@@ -168,7 +168,7 @@ async fn read_only_user_can_query_the_schema_status() {
     assert!(after.schema_status().can_be_finished());
     // The user cannot run a server on the database.
     let refused = Postgres::open(reading).await.map(|_| ());
-    assert_matches!(refused, Err(StoreError::Unavailable(_)), "{refused:?}");
+    assert_matches!(refused, Err(StoreError::Unavailable(_)));
     let SchemaStatus { version, .. } = store.schema().await.expect("reads");
     assert_eq!(version, 9);
 }

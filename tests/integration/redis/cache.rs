@@ -165,7 +165,7 @@ async fn a_redis_cluster() {
         let lookup = redis
             .lookup(of, Token(9), &format!("account{number}"), None)
             .await;
-        assert_matches!(lookup, Ok(Lookup::Absent(_)), "{lookup:?}");
+        assert_matches!(lookup, Ok(Lookup::Absent(_)));
     }
     // The keys of a stopped server cannot be looked up.
     let keys = cluster.servers[1].query(&["KEYS", "meerkat:test:a:account*"]);
@@ -340,9 +340,7 @@ async fn lifetimes(redis: &Redis, of: CacheIdentity) {
         .expect("begins");
     tokio::time::sleep(2 * short).await;
     let lookup = redis.lookup(of, EPOCH, "nurse", Some(token)).await;
-    assert_matches!(lookup, Ok(Lookup::Absent(now)) if now != token,
-        "{lookup:?}"
-    );
+    assert_matches!(lookup, Ok(Lookup::Absent(now)) if now != token);
     assert_matches!(
         redis.lookup(of, EPOCH, "tybalt", None).await,
         Ok(Lookup::Absent(_))
@@ -430,9 +428,7 @@ async fn paused_redis_is_skipped_in_time() {
         let lookup = redis.lookup(of, EPOCH, "juliet", None).await;
         assert_matches!(
             lookup,
-            Err(CacheError::Timeout | CacheError::Unavailable),
-            "{lookup:?}"
-        );
+            Err(CacheError::Timeout | CacheError::Unavailable));
     }
     speed::assert_under(
         "1,000 lookups",

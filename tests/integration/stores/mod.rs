@@ -1,48 +1,27 @@
-//! Conformance suite that every implementation of the storage traits must pass.
+//! The stores that need a cluster or PostgreSQL. `tests/quick` has the other two.
 
-mod accounts;
-mod archives;
+#[path = "../../stores/mod.rs"]
+mod conformance;
 mod copies;
 mod equivalence;
-mod expiry;
-mod files;
-mod fixture;
+mod fences;
 mod import;
-mod items;
-mod leases;
-mod messages;
-mod nodes;
-mod outbox;
-mod pubsub;
-mod rooms;
-mod rosters;
-mod routing;
-mod small_tables;
-mod subscriptions;
-mod texts;
 mod upgrades;
 
-/// Runs each test of a module on each kind of store.
+use conformance::fixture;
+
+/// Runs each test of a module on each of these stores.
 #[macro_export]
 macro_rules! on_every_store {
     ($($test:ident),* $(,)?) => {
-        mod on_memory {
-            $(#[tokio::test] async fn $test() { super::$test($crate::stores::fixture::Fixture::memory()).await; })*
-        }
-        mod on_sqlite {
-            $(#[tokio::test] async fn $test() { super::$test($crate::stores::fixture::Fixture::sqlite().await).await; })*
-        }
-        mod on_one_replica {
-            $(#[tokio::test] async fn $test() { super::$test($crate::stores::fixture::Fixture::replicated(1).await).await; })*
-        }
-        mod on_three_replicas {
-            $(#[tokio::test] async fn $test() { super::$test($crate::stores::fixture::Fixture::replicated(3).await).await; })*
-        }
-        mod on_postgres {
-            $(#[tokio::test] async fn $test() { super::$test($crate::stores::fixture::Fixture::postgres().await).await; })*
-        }
-        mod on_postgres_over_tls {
-            $(#[tokio::test] async fn $test() { super::$test($crate::stores::fixture::Fixture::postgres_over_tls().await).await; })*
+        $crate::on_store!(on_one_replica, Fixture::replicated(1).await, $($test),*);
+        $crate::on_store!(on_postgres, Fixture::postgres().await, $($test),*);
+
+        mod long {
+            use super::*;
+
+            $crate::on_store!(on_three_replicas, Fixture::replicated(3).await, $($test),*);
+            $crate::on_store!(on_postgres_over_tls, Fixture::postgres_over_tls().await, $($test),*);
         }
     };
 }

@@ -13,6 +13,7 @@ pub mod pubsub;
 pub mod random;
 pub mod released;
 pub mod replicas;
+pub mod samples;
 pub mod scenario;
 pub mod seeds;
 pub mod services;

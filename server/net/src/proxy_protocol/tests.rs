@@ -314,7 +314,7 @@ async fn stalled_proxy_times_out() {
         near.write_all(beginning).await.unwrap();
         let started = Instant::now();
         let received = receive(far, peer, &trusted_proxies()).await;
-        assert_matches!(received, Err(ProxyError::TimedOut), "{received:?}");
+        assert_matches!(received, Err(ProxyError::TimedOut));
         assert_eq!(started.elapsed().as_secs(), HEADER_TIMEOUT.as_secs());
     }
 }

@@ -81,7 +81,7 @@ async fn incomplete_upload_leaves_no_file() {
     ];
     for content in broken {
         let put = put(&disk, &name(1), 5, content).await;
-        assert_matches!(put, Err(PutError::Incomplete(_)), "{put:?}");
+        assert_matches!(put, Err(PutError::Incomplete(_)));
         assert_eq!(read(&disk, &name(1), 0..5).await, None);
     }
     // The same holds for an upload that is cancelled midway.

@@ -2,6 +2,7 @@
 
 pub mod aws;
 pub mod http_mock;
+#[cfg(feature = "full")]
 pub mod kafka;
 mod keeper;
 pub mod names;

@@ -440,7 +440,7 @@ fn secret_with_another_hash_fails_authentication() {
     };
     let (client_final, _) = HONEST.finals(&String::from_utf8(challenge).expect("text"));
     let step = exchange.respond(client_final.as_bytes(), &full_offer());
-    assert_matches!(step, Step::Failed(AuthError::WrongPassword), "{step:?}");
+    assert_matches!(step, Step::Failed(AuthError::WrongPassword));
 }
 
 #[test]
@@ -487,7 +487,7 @@ fn oversized_message_is_rejected() {
         });
         for message in [format!("n,,n={name},r=a"), format!("\0{name}\0pencil")] {
             let step = Exchange::new(mechanism).respond(message.as_bytes(), &full_offer());
-            assert_matches!(step, Step::Failed(AuthError::Malformed), "{step:?}");
+            assert_matches!(step, Step::Failed(AuthError::Malformed));
         }
     }
 }

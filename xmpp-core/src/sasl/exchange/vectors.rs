@@ -35,7 +35,7 @@ fn plays(vector: &Vector, offer: &Offer) {
     }
     // Repeating the message fails, because the exchange has finished.
     let step = exchange.respond(vector.client_final.as_bytes(), offer);
-    assert_matches!(step, Step::Failed(AuthError::Malformed), "{step:?}");
+    assert_matches!(step, Step::Failed(AuthError::Malformed));
 }
 
 #[test]

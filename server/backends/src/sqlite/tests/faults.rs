@@ -252,7 +252,7 @@ async fn write_queue_is_bounded() {
     let (first, second, third, fourth) = outcomes;
     assert!(first.is_ok() && second.is_ok() && fourth.is_ok());
     for refused in [third.err(), health.1.err(), health.2.err()] {
-        assert_matches!(refused, Some(StoreError::Unavailable(_)), "{refused:?}");
+        assert_matches!(refused, Some(StoreError::Unavailable(_)));
     }
     assert_eq!(bodies(&store, romeo).await.len(), 3);
     // A message larger than the byte limit is accepted on its own.

@@ -96,7 +96,7 @@ async fn interrupted_upgrade_leaves_the_previous_schema() {
     })
     .await
     .map(|_| ());
-    assert_matches!(refused, Err(StoreError::OutOfSpace(_)), "{refused:?}");
+    assert_matches!(refused, Err(StoreError::OutOfSpace(_)));
     assert_eq!(place.sql("PRAGMA user_version").await, 9);
     assert_eq!(
         place

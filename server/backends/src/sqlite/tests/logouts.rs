@@ -40,7 +40,7 @@ async fn concurrent_logouts_are_batched_and_each_recorded() {
     let (gone, there) = others
         .split_last()
         .expect("the result for the missing account");
-    assert_matches!(gone, Err(StoreError::Conflict(_)), "{gone:?}");
+    assert_matches!(gone, Err(StoreError::Conflict(_)));
     assert!(
         there
             .iter()

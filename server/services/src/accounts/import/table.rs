@@ -571,7 +571,7 @@ mod tests {
             "\nhunter2;romeo@localhost",
         ] {
             let error = normalize_account_list(text.as_bytes()).unwrap_err();
-            assert_matches!(error, TableError::Columns(1 | 2), "{error:?}");
+            assert_matches!(error, TableError::Columns(1 | 2));
             assert!(!error.to_string().contains("hunter2"));
         }
     }
