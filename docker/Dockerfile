@@ -47,8 +47,9 @@ COPY server/telemetry/Cargo.toml server/telemetry/
 COPY server/transport/Cargo.toml server/transport/
 COPY tests/Cargo.toml tests/
 COPY tests/perf/load/Cargo.toml tests/perf/load/
+COPY tests/quick/Cargo.toml tests/quick/
 # Compile the dependencies against empty workspace crates, so that this layer changes only with Cargo's files.
-RUN for package in xmpp-core cluster server server/*/ tests tests/perf/load; do \
+RUN for package in xmpp-core cluster server server/*/ tests tests/perf/load tests/quick; do \
       mkdir -p $package/src && touch $package/src/lib.rs && sed -i '/^\[\[/,/^$/d; /^path = /d' $package/Cargo.toml || exit; \
     done && mkdir server/src/bin && echo 'fn main() {}' >server/src/bin/meerkat.rs
 ARG FEATURES=full

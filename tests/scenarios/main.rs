@@ -90,7 +90,9 @@ fn main() -> ExitCode {
     println!("\nrunning {} tests", cases.len());
     let started = Instant::now();
     // On the replicated store, a scenario's clock advances only while the whole process is idle.
-    let threads = (store == StoreKind::Replicated).then_some(1).or(arguments.threads);
+    let threads = (store == StoreKind::Replicated)
+        .then_some(1)
+        .or(arguments.threads);
     let failures = run(&cases, threads);
     if !failures.is_empty() {
         println!("\nfailures:\n");
@@ -216,7 +218,12 @@ fn cases(nodes: usize, store: StoreKind) -> Vec<Case> {
         let is_excluded = (nodes > 1 && ALONE.iter().any(|alone| name.starts_with(alone)))
             || (nodes == 3 && name == NOT_ON_THREE_NODES);
         if path.extension().is_some_and(|e| e == "scenario") && !is_excluded {
-            cases.push(Case { name, path, nodes, store });
+            cases.push(Case {
+                name,
+                path,
+                nodes,
+                store,
+            });
         }
     }
     cases.sort_by(|a, b| a.name.cmp(&b.name));

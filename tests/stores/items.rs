@@ -332,7 +332,8 @@ async fn value_supports_compare_and_swap(fixture: Fixture) {
         );
         assert_matches!(
             both,
-            (Ok(_), Err(StoreError::Conflict(_))) | (Err(StoreError::Conflict(_)), Ok(_)));
+            (Ok(_), Err(StoreError::Conflict(_))) | (Err(StoreError::Conflict(_)), Ok(_))
+        );
         assert_eq!(
             fixture.store.item(owner, "device", "phone").await,
             Ok(after.map(Bytes::from))

@@ -205,9 +205,7 @@ impl World {
                         .remove(&name, true, Departure::default())
                         .await
                 });
-                assert_matches!(
-                    removed,
-                    Some(Ok(_) | Err(ActionError::UnknownNode(_))));
+                assert_matches!(removed, Some(Ok(_) | Err(ActionError::UnknownNode(_))));
             }
         }
         let stored = used

@@ -138,9 +138,7 @@ async fn node_without_the_lease_moves_nothing() {
         .cold
         .move_before(&mut sleeper, before, fixture.now)
         .await;
-    assert_matches!(
-        slept,
-        Err(meerkat_storage::StoreError::Conflict(_)));
+    assert_matches!(slept, Err(meerkat_storage::StoreError::Conflict(_)));
     assert_eq!(fixture.catalogue().await, []);
 }
 

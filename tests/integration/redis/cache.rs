@@ -426,9 +426,7 @@ async fn paused_redis_is_skipped_in_time() {
     let started = Instant::now();
     for _ in 0..1_000 {
         let lookup = redis.lookup(of, EPOCH, "juliet", None).await;
-        assert_matches!(
-            lookup,
-            Err(CacheError::Timeout | CacheError::Unavailable));
+        assert_matches!(lookup, Err(CacheError::Timeout | CacheError::Unavailable));
     }
     speed::assert_under(
         "1,000 lookups",

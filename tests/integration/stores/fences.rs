@@ -39,9 +39,7 @@ async fn stale_fence_is_rejected(fixture: Fixture) {
     let save = |fence| store.save_for_room(fence, vec![message(fence, "words")]);
     let other = create(&fixture, "b@rooms.example", item(LISTING, "")).await;
     let saved = tokio::join!(save(other), save(old), save(other));
-    assert_matches!(
-        saved,
-        (Ok(_), Err(StoreError::Conflict(_)), Ok(_)));
+    assert_matches!(saved, (Ok(_), Err(StoreError::Conflict(_)), Ok(_)));
     for write in [
         RoomWrite::Change {
             fence: old,

@@ -70,6 +70,13 @@ def is_excepted(name):
         package.split()[0] == user and feature in features.split(",") for _, package, features in users)
 
 
+def normal_dependencies(*selection):
+    """Returns the crates that a build compiles, with their features."""
+    command = ["cargo", "tree", "--locked", "--edges", "normal,build", "--prefix", "none", "--format", "{p} {f}", *selection]
+    lines = subprocess.check_output(command, text=True).replace(" (*)", "").splitlines()
+    return {line for line in lines if line and not line.startswith("meerkat-quick-tests ")}
+
+
 def main():
     # What is really built, with all features: Cargo.lock also names what optional dependencies could pull in.
     command = ["cargo", "tree", "--workspace", "--all-features", "--locked", "--prefix", "none", "--format", "{p}|{l}"]
@@ -82,6 +89,10 @@ def main():
             wrong.append(f"{package} is forbidden: {FORBIDDEN[name]}")
         if not allowed(licence, ALLOWED | ALLOWED_FOR.get(name, set())):
             wrong.append(f"{package}: licence {licence or 'not stated'} is not on the list")
+    plain = subprocess.check_output(["cargo", "tree", "--locked", "--prefix", "none"], text=True)
+    wrong += [f"plain `cargo test` compiles {name}" for name in ("rdkafka-sys", "aws-config") if f"\n{name} " in plain]
+    if normal_dependencies() != normal_dependencies("--package", "server"):
+        wrong.append("a default member changes the features of the server that `cargo build` compiles")
     # Only the long form builds this workspace, whose lock file also lists the dependencies of server crates.
     if subprocess.run(["cargo", "tree", "--locked"], cwd="tests/fuzz", stdout=subprocess.DEVNULL).returncode:
         wrong.append("tests/fuzz/Cargo.lock is out of date: run `cargo tree` in tests/fuzz")

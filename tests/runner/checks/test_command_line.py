@@ -76,6 +76,14 @@ class CommandLineTest(unittest.TestCase):
         self.run_with("soak")
         self.assertNotIn(self.seed(), (seed, "5"))
 
+    def test_since_runs_the_parts_that_the_changed_files_touch(self):
+        for files, expected in ((["helm/meerkat/values.yaml"], ["chart", "lint"]), (["CHANGELOG.md"], ["lint"]), ([], ["lint"]),
+                                (["Cargo.lock"], ["chart", "kill", "lint"])):
+            with mock.patch("affected.changed_files", return_value=files):
+                self.assertEqual(self.run_with("all", "--since", "main"), (0, expected))
+                self.assertEqual(self.run_with("all", "--since", "main", "--list"), (0, []))
+                self.assertEqual(sorted(self.output.split()), expected)
+
     def test_an_interrupted_build_fails_the_run(self):
         with mock.patch("parts.build", side_effect=KeyboardInterrupt):
             self.assertEqual(self.run_with(), (130, ["lint"]))

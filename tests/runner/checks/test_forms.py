@@ -15,16 +15,15 @@ from build import Program  # noqa: E402
 from rust_suites import Suite  # noqa: E402
 
 BINARIES = ["meerkat", "kill", "operators", "chaos", "route", "counted-server"]
-SCENARIOS = [f"{number} on {place}" for number in range(12) for place in ("one replica", "three replicas")]
+SCENARIOS = [f"{file.parent.name}/{file.stem}" for file in TESTS.glob("scenarios/push/*.scenario")]
 
 
 def suites():
-    """Returns a test for each pattern of the runner, and two more for each suite."""
-    tests = {}
-    for table in (parts.SLOW_TESTS, parts.GATE_TESTS, parts.STORM_TESTS):
-        for name, patterns in table.items():
-            usual = ["plain"] if name == "cluster/simulation" else ["plain", "ends_in_time"]
-            tests.setdefault(name, usual).extend(patterns)
+    """Returns a test for each pattern of the runner, and three more for each suite."""
+    tests = {name: ["plain", "long::plain", "ends_in_time"] for name in parts.integration_suites()}
+    tests |= {"cluster/simulation": ["plain"], parts.SCENARIOS: []}
+    for name, patterns in parts.STORM_TESTS.items():
+        tests[name].extend(patterns)
     return {name: Suite(name, Program(name, Path(name), TESTS, True), names) for name, names in tests.items()}
 
 
@@ -34,7 +33,7 @@ def plan(form, *chosen, root=None):
     with (mock.patch("rust_suites.find", return_value=suites()), mock.patch("rust_suites.listing", return_value=SCENARIOS),
           mock.patch("parts.released", str), mock.patch("parts.root", lambda: root), mock.patch("parts.namespaces", lambda: root),
           mock.patch.dict(os.environ, CARGO_TARGET_DIR="target")):
-        lists = parts.Plan(form, parts.wanted_parts(chosen, form), TESTS.parent, programs).jobs()
+        lists = parts.Plan(form, chosen, TESTS.parent, programs).jobs()
     names = [job.name for jobs in lists for job in jobs]
     assert len(names) == len(set(names)), f"two jobs would share a log: {names}"
     return [{job.name: job for job in jobs} for jobs in lists]
@@ -47,25 +46,35 @@ def all_jobs(form, *chosen):
 
 def rust_tests(jobs):
     selections = [job.command for job in jobs.values() if "--exact" in job.command]
-    return Counter((str(command[0]), test) for command in selections for test in command[command.index("--exact") + 1:])
+    return Counter((command[command.index("--on") + 1] if "--on" in command else str(command[0]), test)
+                   for command in selections for test in command[command.index("--exact") + 1:])
 
 
 class FormsTest(unittest.TestCase):
     def test_soak_runs_every_rust_test_once(self):
         expected = [(name, test) for name, suite in suites().items() for test in suite.tests]
-        expected += [("tests/scenarios", case) for case in SCENARIOS]
+        expected += [(setup, case) for setup in forms.SOAK.scenario_strides for case in SCENARIOS]
         self.assertEqual(rust_tests(all_jobs(forms.soak())), Counter(expected))
 
     def test_the_long_form_leaves_only_scenarios_on_three_replicas_to_soak(self):
         long, soak = all_jobs(forms.LONG), all_jobs(forms.soak())
         self.assertEqual(set(rust_tests(long).values()), {1})
-        self.assertTrue(all(test.endswith("three replicas") for _, test in rust_tests(soak) - rust_tests(long)))
+        self.assertEqual({setup for setup, _ in rust_tests(soak) - rust_tests(long)}, {"three-replicas"})
         kinds = [{name.removeprefix("speed/").rstrip("0123456789") for name in jobs} for jobs in (long, soak)]
         self.assertEqual(*kinds)
 
     def test_a_part_keeps_its_tests_if_speed_and_storms_do_not_run(self):
-        self.assertEqual(rust_tests(all_jobs(forms.LONG, "unit")), rust_tests(all_jobs(forms.LONG)))
+        self.assertEqual(rust_tests(all_jobs(forms.LONG, "unit", "scenarios")), rust_tests(all_jobs(forms.LONG)))
         self.assertNotIn("-k", all_jobs(forms.LONG, "admin")["admin"].command)
+
+    def test_a_suite_is_selected_by_the_name_of_its_job(self):
+        self.assertCountEqual(all_jobs(forms.LONG, "tests/kafka", "chart"), ["tests/kafka", "chart"])
+        self.assertCountEqual(all_jobs(forms.LONG, "tests/kafka", "unit"), all_jobs(forms.LONG, "unit"))
+
+    def test_the_short_form_has_no_long_test_and_no_long_scenario_on_a_cluster(self):
+        tests = rust_tests(all_jobs(forms.SHORT))
+        self.assertFalse([test for _, test in tests if test.startswith("long::")])
+        self.assertEqual([setup for setup, test in tests if test == "push/long_hibernation"], ["one-node"])
 
     def test_python_tests_with_thresholds_run_only_in_speed(self):
         jobs = all_jobs(forms.LONG)
@@ -114,8 +123,8 @@ class FormsTest(unittest.TestCase):
         self.assertEqual(reasons, {"upgrade": ["no root"], "packaging": [], "packaging/release": ["no root"]})
 
     def test_the_budgets_fit_and_name_real_jobs(self):
-        self.assertLessEqual(budgets.total_seconds(), budgets.LIMIT_SECONDS)
-        for table, jobs in zip((budgets.PARALLEL, budgets.ALONE), plan(forms.LONG), strict=True):
-            # The stand-ins lack most Rust suites.
-            unknown = {name for name in table.keys() - jobs.keys() if not {"tests", "cluster"} & set(name.split("/"))}
+        for form in (forms.SHORT, forms.LONG):
+            self.assertLessEqual(budgets.total_seconds(form), budgets.LIMIT_SECONDS[form.name])
+            # The stand-ins lack the crates' own suites.
+            unknown = {name for name in budgets.seconds(form).keys() - all_jobs(form).keys() if "cluster" not in name.split("/")}
             self.assertEqual(unknown, set())

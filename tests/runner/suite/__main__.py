@@ -7,6 +7,7 @@ from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[2] / "support/python"))
 
+import affected
 import budgets
 import cache
 import forms
@@ -26,6 +27,8 @@ def main():
         description="Without arguments: what decides whether a change lands.")
     arguments.add_argument("parts", nargs="*", metavar="PART",
                            help="only these; `all` selects the long form, and `soak` the same with many more seeds and longer faults")
+    arguments.add_argument("--since", metavar="COMMIT", help="only the parts that the changes since this commit touch")
+    arguments.add_argument("--list", action="store_true", help="instead of tests: print the selected parts")
     arguments.add_argument("--continue", action="store_true", dest="continues",
                            help="run only the jobs that have not passed since the last whole run of this form began")
     arguments.add_argument("--seed", type=int, help="with `soak`: the first seed (default: a new one)")
@@ -41,15 +44,23 @@ def main():
     chosen = [part for part in given.parts if part not in ("all", "soak")]
     if given.seed is not None and (form is not forms.SOAK or not 0 < given.seed < 2**31):
         arguments.error("--seed needs `soak`, and a number from 1 to 2147483647")
-    if unknown := set(chosen) - set(parts.PARTS):
+    if unknown := set(chosen) - {*parts.PARTS, *parts.integration_suites()}:
         arguments.error(f"no part is named {', '.join(sorted(unknown))}; there are: {' '.join(parts.PARTS)}")
+    if given.since:
+        try:
+            chosen = with_affected(chosen, affected.changed_files(given.since), form)
+        except subprocess.CalledProcessError:
+            arguments.error(f"--since needs a commit of this repository, not {given.since}")
+    wanted = parts.wanted_parts(chosen, form)
+    if given.list:
+        print(*chosen or wanted)
+        return 0
 
     folder = cache.folder()
     with cache.locked(folder):
         if not (given.cargo or given.install):
             form, progress = begin(form, chosen, given, folder)
         # A test run installs the packages of the other parts while it compiles.
-        wanted = chosen or parts.PARTS
         packages.install(wanted if given.cargo or given.install else {"lint"} & set(wanted), form.is_long)
         target = folder / f"target-{compiler()}"
         cache.clean(folder, target)
@@ -63,7 +74,16 @@ def main():
                                    env={**os.environ, **ENVIRONMENT, "MEERKAT_CHECKOUT": str(cache.CHECKOUT)})
         if given.install:
             return subprocess.call([cache.CHECKOUT / "tests/install", *given.install], env={**os.environ, **C})
-        return run(form, parts.wanted_parts(chosen, form), folder / "source", progress)
+        return run(form, chosen, folder / "source", progress)
+
+
+def with_affected(chosen, files, form):
+    """Adds the parts of this form that the files touch."""
+    touched = affected.parts(files)
+    if affected.EVERYTHING in touched:
+        return [*chosen, *parts.wanted_parts([], form)]
+    known = [*parts.wanted_parts([], form), *parts.integration_suites()]
+    return list(dict.fromkeys(["lint", *chosen, *(name for name in known if name in touched)]))
 
 
 def compiler():
@@ -94,11 +114,11 @@ def seed_note(form):
     return f"`tests/run soak --seed {form.seed}` repeats the seeds of this run"
 
 
-def run(form, wanted, source, progress):
+def run(form, chosen, source, progress):
     interrupt_on_signals()
     is_interrupted = False
     try:
-        parts.run(wanted, form, source, progress)
+        parts.run(chosen, form, source, progress)
     except BuildFailed:
         print("tests/run: it does not compile, or Clippy has something to say (above)", flush=True)
         return 1
@@ -108,7 +128,7 @@ def run(form, wanted, source, progress):
     notes = [seed_note(form)] if form.seed else []
     if is_interrupted or progress.has_failed:
         notes.append("Add --continue to run only the jobs that have not passed")
-    code = summary.report(progress, budgets.seconds() if form is forms.LONG else {}, notes)
+    code = summary.report(progress, budgets.seconds(form), notes)
     return INTERRUPTED if is_interrupted else code
 
 

@@ -1,29 +1,66 @@
-"""The plan of the long form on two cores: the seconds that each job may take, and the cores that it keeps busy meanwhile.
+"""The plan of the tests on two cores: the seconds that each job may take, and the cores that it keeps busy meanwhile.
 
-The summary of `tests/run all` prints each job's budget beside its duration. A job that exceeds it does not fail.
+The summary prints each job's budget beside its duration. A job that exceeds it does not fail.
 """
 from dataclasses import replace
+from typing import NamedTuple
 
+from forms import Form
 from schedule import Job
 
-LIMIT_SECONDS = 100 * 60
+
+class Budget(NamedTuple):
+    short: int
+    long: int
+    cores: float
+
+
+# For the tests of each form, after its builds.
+LIMIT_SECONDS = {"short": 10 * 60, "all": 100 * 60}
 CORES = 2
 # The jobs that run in parallel. A job that is not listed needs one core for a few seconds.
 PARALLEL = {
-    "federation": (650, 1.5), "admin": (600, 0.5), "tests/cluster": (1400, 0.5), "helm": (1100, 0.5), "helm-guide": (400, 1),
-    "migration": (600, 0.5), "admin-organizations": (750, 0.5), "admin-console": (400, 0.5),
-    "docker": (600, 0.5), "chaos": (480, 0.5), "postgres-interop": (450, 0.5), "tests/stores": (330, 1),
-    "docker-guides": (400, 0.5), "guides": (400, 0.5), "packaging": (300, 1), "tests/scenarios-replica": (360, 1),
-    "tests/meerkatctl": (300, 1), "tests/postgres": (270, 1), "tests/kafka": (250, 1), "tests/access": (210, 1),
-    "failover-others": (200, 1), "tests/scenarios": (180, 1), "tests/scenarios-replicas": (160, 1), "tests/compat": (150, 1),
-    "upgrade-postgres": (150, 0.5), "upgrade-sqlite": (150, 0.5),
-    "fuzz": (120, 1), "interop": (110, 0.5), "count/heap": (110, 1), "chaos-one-node": (100, 0.5), "tests/nodes": (90, 1),
-    "storms": (70, 1), "storms/access": (60, 1), "storms/servers": (40, 1), "operators/1": (45, 1),
+    "federation": Budget(90, 650, 1.5),
+    "tests/cluster": Budget(100, 1400, 0.5),
+    "helm": Budget(0, 1100, 0.5),
+    "admin-organizations": Budget(0, 750, 0.5),
+    "admin": Budget(240, 600, 0.5),
+    "migration": Budget(60, 600, 0.5),
+    "docker": Budget(70, 600, 0.5),
+    "chaos": Budget(40, 480, 0.5),
+    "postgres-interop": Budget(20, 450, 0.5),
+    "admin-console": Budget(0, 400, 0.5),
+    "docker-guides": Budget(0, 400, 0.5),
+    "guides": Budget(0, 400, 0.5),
+    "helm-guide": Budget(0, 400, 1),
+    "scenarios/one-replica": Budget(30, 360, 1),
+    "tests/stores": Budget(60, 330, 1),
+    "packaging": Budget(10, 300, 1),
+    "tests/meerkatctl": Budget(60, 300, 1),
+    "tests/postgres": Budget(60, 270, 1),
+    "tests/kafka": Budget(40, 250, 1),
+    "tests/access": Budget(30, 210, 1),
+    "failover-others": Budget(0, 200, 1),
+    "scenarios/three-replicas": Budget(0, 160, 1),
+    "tests/compat": Budget(30, 150, 1),
+    "scenarios/two-nodes": Budget(40, 150, 1),
+    "upgrade-postgres": Budget(0, 150, 0.5),
+    "upgrade-sqlite": Budget(0, 150, 0.5),
+    "cargo": Budget(0, 120, 1),
+    "fuzz": Budget(0, 120, 1),
+    "interop": Budget(70, 110, 0.5),
+    "count/heap": Budget(0, 110, 1),
+    "chaos-one-node": Budget(0, 100, 0.5),
+    "tests/nodes": Budget(40, 90, 1),
+    "storms": Budget(0, 70, 1),
+    "storms/access": Budget(0, 60, 1),
+    "operators/1": Budget(15, 45, 1),
+    "storms/servers": Budget(0, 40, 1),
 }
 # The sum for the jobs that are not listed.
-OTHER_CORE_SECONDS = 500
+OTHER_CORE_SECONDS = {"short": 200, "all": 500}
 # `lint` runs before these jobs, and `speed` after them.
-LINT_SECONDS = 60
+LINT_SECONDS = 30
 ALONE = {
     "speed/chaos-sqlite": 540, "speed/failover": 45, "speed/admin": 90, "speed/docker": 30, "speed/tests/outages": 150,
     "speed/tests/postgres": 70, "speed/tests/redis": 35, "speed/tests/kafka": 45, "speed/tests/cluster": 20,
@@ -31,19 +68,21 @@ ALONE = {
 }
 
 
-def seconds() -> dict[str, int]:
-    return {name: budget for name, (budget, _) in PARALLEL.items()} | ALONE
+def seconds(form: Form) -> dict[str, int]:
+    """`soak` has no budget of its own, and gets that of the long form."""
+    if form.is_long:
+        return {name: budget.long for name, budget in PARALLEL.items()} | ALONE
+    return {name: budget.short for name, budget in PARALLEL.items() if budget.short}
 
 
-def total_seconds() -> float:
-    core_seconds = sum(budget * cores for budget, cores in PARALLEL.values()) + OTHER_CORE_SECONDS
-    return LINT_SECONDS + core_seconds / CORES + sum(ALONE.values())
+def total_seconds(form: Form) -> float:
+    planned = seconds(form)
+    core_seconds = sum(planned.get(name, 0) * budget.cores for name, budget in PARALLEL.items())
+    return LINT_SECONDS + (core_seconds + OTHER_CORE_SECONDS[form.name]) / CORES + sum(planned.get(name, 0) for name in ALONE)
 
 
-def arrange(jobs: list[Job]) -> list[Job]:
+def arrange(jobs: list[Job], form: Form) -> list[Job]:
     """Starts with the longest jobs, so that none runs alone at the end. A job that needs more than one core must be first."""
-    def priority(job: Job) -> tuple[bool, int]:
-        return job.cores > 1, PARALLEL.get(job.name, (0,))[0]
-
-    sized = [replace(job, cores=PARALLEL[job.name][1]) if job.name in PARALLEL else job for job in jobs]
-    return sorted(sized, key=priority, reverse=True)
+    planned = seconds(form)
+    sized = [replace(job, cores=PARALLEL[job.name].cores) if job.name in PARALLEL else job for job in jobs]
+    return sorted(sized, key=lambda job: (job.cores > 1, planned.get(job.name, 0)), reverse=True)

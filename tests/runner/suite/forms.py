@@ -27,8 +27,8 @@ class Form:
     rooms: int
     # The sessions that never read, in a flood of a server with room for 200.
     flood_readers: int
-    # One in so many scenarios runs on three replicas.
-    three_replicas_stride: int
+    # For each setup of tests/scenarios/main.rs, one in so many scenarios runs.
+    scenario_strides: dict[str, int]
     # The fault jobs, as glob patterns, that run under full load, and that `speed` runs alone with their thresholds.
     timed: tuple[str, ...]
     # The jobs that test the programs that ship. These need less CPU time than the test build, but have no debug assertions.
@@ -48,16 +48,17 @@ DEPLOYMENTS = ("docker", "docker-guides", "guides", "helm", "helm-guide")
 SOAK = Form(
     name="soak", seed=None, sqlite_kills=200, postgres_kills=50, operator_seeds=500, simulation_seeds=100, access_seeds=200,
     server_seeds=60, fuzz_seconds=60, fault_seconds=60, one_node_fault_seconds=20, upgrade_seconds=60, outage_seconds=60,
-    directory_users=20_000, rooms=1_000_000, flood_readers=2_000, three_replicas_stride=1, timed=("*",), shipped=DEPLOYMENTS,
-    patience=4)
+    directory_users=20_000, rooms=1_000_000, flood_readers=2_000, timed=("*",), shipped=DEPLOYMENTS, patience=4,
+    scenario_strides={"one-node": 1, "two-nodes": 1, "one-replica": 1, "three-replicas": 1})
 LONG = Form(
     name="all", seed=None, sqlite_kills=40, postgres_kills=10, operator_seeds=10, simulation_seeds=8, access_seeds=8,
     server_seeds=6, fuzz_seconds=10, fault_seconds=10, one_node_fault_seconds=10, upgrade_seconds=18, outage_seconds=15,
-    directory_users=2_000, rooms=100_000, flood_readers=600, three_replicas_stride=8,
+    directory_users=2_000, rooms=100_000, flood_readers=600, scenario_strides=SOAK.scenario_strides | {"three-replicas": 8},
     timed=("chaos-sqlite", "failover"), patience=2,
     shipped=(*DEPLOYMENTS, "admin", "admin-console", "admin-organizations", "federation", "migration", "postgres-interop"))
 SHORT = replace(LONG, name="short", sqlite_kills=20, postgres_kills=5, operator_seeds=3, outage_seconds=None,
-                timed=("chaos", "failover"), shipped=(), patience=1)
+                timed=("chaos", "failover"), shipped=(), patience=1,
+                scenario_strides={"one-node": 1, "two-nodes": 2, "one-replica": 10})
 
 
 def soak(seed: int | None = None) -> Form:

@@ -10,6 +10,7 @@ ALWAYS = ["build-essential", "pkg-config", "libssl-dev", "git"]
 OF_PARTS = {
     "lint": ["python3-venv"],
     "unit": ["postgresql-15", "postgresql-client-15", "pgbouncer", "redis-server", "unbound", "curl", "openssl", "libxml2"],
+    "cargo": ["iproute2"],
     "interop": ["python3-venv", "openssl", "telnet", "go-sendxmpp", "tmux", "curl", "poezio", "python3-nbxmpp"],
     "admin": ["slapd", "ldap-utils", "openssl", "python3-nbxmpp"],
     "federation": ["python3-venv", "openssl", "curl", "iproute2", "unbound", "prosody", "prosody-modules", "lua-unbound",

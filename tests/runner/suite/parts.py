@@ -1,8 +1,10 @@
 """The parts of the tests: what each runs, in each form (forms.py)."""
 import functools
 import os
+import re
 import subprocess
 import threading
+import zlib
 from dataclasses import dataclass, replace
 from pathlib import Path
 
@@ -20,7 +22,9 @@ from services import Services
 
 PARTS = {
     "lint": "format, licences, forbidden crates, new Python and shell scripts, the console (Clippy runs in every build)",
-    "unit": "tests in Rust: of single functions, of whole servers in one process, of every store and service",
+    "unit": "tests in Rust: units, stores, services and clusters; a job's name, such as tests/kafka, selects one suite",
+    "scenarios": "the protocol's scenarios, on one node, on two, and on replicated SQLite",
+    "cargo": "plain `cargo test`, with the default features and without any service",
     "interop": "clients that none of us wrote, against the real binary over TLS",
     "admin": "the admin APIs, webhooks, the console, logins in organizations and the manual's site, with third-party software",
     "migration": "imports from real Prosody and ejabberd servers and from MongooseIM's tables; exports to them",
@@ -42,7 +46,7 @@ PARTS = {
     "fuzz": "each fuzz target, for a fixed time",
     "speed": "the tests that have speed thresholds, one at a time, after all other parts",
 }
-LONG_ONLY = {"upgrade", "guides", "helm", "storms", "fuzz", "speed"}
+LONG_ONLY = {"cargo", "upgrade", "guides", "helm", "storms", "fuzz", "speed"}
 # What they need beside the programs: installed while the compiler works.
 TOOLS = {"unit": ["kafka", "s3"], "interop": ["python", "node", "s3"], "admin": ["admin", "node"], "migration": ["admin"],
          "postgres": ["admin"],
@@ -61,115 +65,12 @@ SEND_INTERVAL_MS = 40
 STORM_TESTS = {"cluster/simulation": [""], "tests/access": ["_the_model_on_"],
                "tests/nodes": ["rooms_survive", "notifications_survive", "messages_survive", "under_random_faults",
                                "behave_like_one_server"]}
+SCENARIOS = "quick/scenarios"
 
-# The long form has its own order (budgets.py).
-# What takes longest, in the order in which it begins, with how many processors it keeps busy, databases included. Everything
-# else takes one, for seconds. With more at a time all of it takes as long, and time limits are reached.
-LONGEST = {
-    # A job that needs more than one core must be first, or it finds room only at the end, and runs alone.
-    "federation": 1.5, "cluster": 0.5, "nodes": 1, "meerkat_modules": 1, "meerkat_backends": 0.5,
-    "interop": 0.5, "admin": 0.5, "kafka": 0.5, "outages": 0.5, "stores": 1, "postgres": 1, "scenarios": 1,
-    "helm": 1, "guides": 1, "failover": 0.5, "chaos": 1,
-    "migration": 1, "meerkatctl": 1, "compat": 1, "chart": 1, "cold": 1, "count": 1, "access": 1, "redis": 0.5,
-    "store_faults": 0.5, "stub": 0.25, "phones": 0.25, "postgres-interop": 0.5,
-    "docker": 0.25, "uploads": 0.25, "timely": 0.5, "monitoring": 0.5, "links": 0.25, "diagnostics": 0.25,
-}
-# Rust tests that only the long form runs, by suite. Keep the summary in docs/development/testing.md current.
-SLOW_TESTS = {
-    "backends/meerkat_backends": ["kafka::tests::rejected_batch_is_not_overtaken", "kafka::tests::error_names_the_missing_topic",
-                                  "kafka::tests::publish_waits_for_an_unavailable_broker",
-                                  "wal::small_commits_reuse_a_short_wal_which_recovers_every_commit"],
-    "load/stub": ["phones_detect_faults"],
-    "tests/access": ["faults::",
-                     "access_follows_the_model_on_three_nodes"],
-    "tests/availability": [""],
-    "tests/boundaries": ["slow_columns", "between_two_nodes"],
-    "tests/stores": ["on_postgres_over_tls::", "on_three_replicas", "copies::random_writes", "copies::the_upgrade",
-                     "copies::a_node_that_missed",
-                     "copies::an_edit_of_any_table_on_any_node_is_found",
-                     "on_postgres::import_excludes_a_running_server_and_another_import"],
-    "tests/kafka": ["removal::batch_that_the_producer_holds",
-                    "kill::one_server_on_sqlite", "kill::two_servers_on_postgres", "secure::every_mechanism_over_tls",
-                    "full::drop_policy_discards_the_oldest_events_and_chat_continues", "logins::client_certificate_authenticates_to_the_broker",
-                    "logins::tokens_are_refreshed_and_an_endpoint_outage_lets_chat_through_in_time",
-                    "logins::a_token_file_is_read_again", "full::wait_policy_rejects_messages_and_loses_no_events"],
-    "tests/nodes": ["fan_out::only_nodes_with_recipients_get_messages_among_50",
-                    "fan_out::all_nodes_get_messages_during_an_upgrade_among_50",
-                    "liveness::presence_converges_if_a_node_returns_before_its_database",
-                    "pubsub::notifications_survive_partitions_node_failures_and_stalls"],
-    # They simulate up to an hour of Raft heartbeats, and also run on one node.
-    "tests/scenarios": ["reporting/rate_limit on two nodes", "push/long_hibernation on two nodes",
-                        "push/hibernation_follows_registration on two nodes", "register/reset_link_expires on two nodes",
-                        "last/of_a_friend_who_is_away on two nodes", "sm/silent_client_answers on two nodes"],
-    "tests/cold": ["archiving::move_ends_under_a_lease_of_one_second"],
-    "tests/postgres": ["faults::hung_connections_cause_no_loss_or_duplicates",
-                       "autocommit::publish_", "autocommit::logout_",
-                       "faults::database_restart_loses_nothing_and_is_overcome_in_time",
-                       "large_partitions::partition_job_ends_under_a_lease_of_one_second",
-                       "relays::four_nodes_share_a_backlog_in_order_and_replace_each_other",
-                       "statement_counts::message_costs_at_most_one_read_beside_10_000_sessions",
-                       "pooler::store_survives_a_database_restart_behind_pgbouncer",
-                       "moved_name::",
-                       "owner_locks::fifty_nodes_commit_in_time",
-                       "stalls::acknowledgements_and_the_sweep_of_removed_accounts_do_not_starve_each_other",
-                       "missed_partitions::saves_during_the_creation_of_a_late_partition_end_in_time",
-                       "rollback::writes_without_a_synchronous_standby_do_not_exhaust_connections",
-                       "faults::full_disk_rejects_writes_until_space_is_freed",
-                       "faults::open_waits_for_a_database_that_starts_late",
-                       "locks::ten_years_of_archives_support_concurrent_readers",
-                       "rollback::a_restart_does_not_move_a_node_to_an_unpromoted_copy",
-                       "rollback::an_unrelated_database_is_used_only_after_it_was_accepted"],
-    "tests/redis": ["faults::results_during_redis_outages_are_right_and_in_time",
-                    "sentinel::failover_to_a_stale_replica_causes_no_wrong_results",
-                    "multi_node::failed_logins_count_for_both_servers_together",
-                    "sentinel::stale_sentinel_with_a_dead_primary_does_not_win"],
-    "tests/meerkatctl": ["aws_credentials::temporary_credentials_are_refreshed_and_outlast_an_outage_of_their_source",
-                         "aws_credentials::every_source_signs_requests_that_s3_accepts",
-                         "starting::doctor_checks_a_server_that_waits_for_its_database",
-                         "overload::flood::several_times_the_load_that_fits", "overload::flood::many_senders_of_large_stanzas"],
-    "tests/cluster": ["backup::cluster_recovers_from_a_dump_older_than_one_of_its_nodes",
-                      "failover::a_node_that_starts_on_a_physical_copy_does_not_switch_the_cluster_to_it",
-                      "backup::another_identity_is_final_only_when_no_other_node_is_joining",
-                      "departures::statements::statements_do_not_grow_with_sessions",
-                      "directories::separate_directories_are_reported", "cluster::restarts::",
-                      "embedded::backups::", "embedded::faults::", "embedded::resizing::", "embedded::reconfiguring::",
-                      "embedded::disks::", "embedded::flipped_bits::", "embedded::large_copy::", "embedded::handover::",
-                      "embedded::forming::node_with_its_own_accounts_is_refused_and_keeps_them",
-                      "embedded::waiting::", "embedded::comparing::", "embedded::reverts::",
-                      "restored::node_whose_log_differs", "restored::clone_exits",
-                      "joining::unresolvable_address_is_reported_on_both_nodes",
-                      "lost_disks::survivor_of_two_nodes_accepts_logins_again",
-                      "cookie::the_cookie_changes_with_a_stop_of_all_nodes",
-                      "directories::a_shared_directory_stays_shared_until_a_node_gets_a_copy",
-                      "failover::all_nodes_leave_the_old_primary_when_the_name_moves_for_one",
-                      "failover::a_node_that_finds_only_the_old_primary_is_not_ready",
-                      "lost_disks::cluster_is_recreated_when_all_nodes_return_without_disks",
-                      "operator::bootstrap_recreates_the_cluster_after_most_disks_are_lost",
-                      "failover::a_save_that_never_arrived_is_not_repeated_after_its_retry",
-                      "lost_disks::a_node_whose_log_fails_exits_and_rejoins",
-                      "lost_disks::single_node_returning_without_a_disk_needs_a_manual_bootstrap",
-                      "leaving::a_leader_that_stops_after_another_node_exits_in_time",
-                      "leaving::node_removed_while_down_detects_it_and_stays_out",
-                      "leaving::node_removal_requires_a_quorum",
-                      "leaving::a_node_leaves_and_joins_again_as_a_new_one",
-                      "refused::standalone_server_survives_a_failed_join",
-                      "refused::two_nodes_cannot_have_one_name",
-                      "traces::a_trace_outlives_an_outage_of_the_collector_and_a_restart"],
-    "tests/outages": ["standby::a_failover_to_a_streaming_replica_is_followed_in_time",
-                      "unavailable::a_database_hang_is_overcome_in_time",
-                      "disk::a_full_wal_disk_is_overcome_in_time",
-                      "conflicts::deadlocks_and_serialisation_failures_are_overcome_in_time",
-                      "conflicts::connections_killed_in_mid_transaction_are_overcome_in_time",
-                      "disk::a_full_tablespace_is_overcome_in_time",
-                      "components::a_committed_message_to_a_component_is_delivered_late_and_once",
-                      "components::a_message_from_a_component_that_never_reached_the_database_is_saved_again"],
-}
-# The exceptions to SLOW_TESTS: the likeliest ways for the default cluster to lose data.
-GATE_TESTS = {
-    "tests/cluster": ["embedded::faults::killing_the_leader_loses_and_duplicates_no_acknowledged_message",
-                      "embedded::faults::primary_with_an_empty_disk_joins_the_running_nodes",
-                      "embedded::resizing::one_node_grows_to_three_and_shrinks_to_one_under_load"],
-}
+
+def integration_suites():
+    modules = re.findall(r"^mod (\w+);", (cache.CHECKOUT / "tests/integration/main.rs").read_text(), re.M)
+    return [f"tests/{module}" for module in modules]
 
 
 def described():
@@ -180,9 +81,14 @@ def described():
 class Plan:
     """The input from which each part creates its jobs."""
     form: Form
-    wanted: list
+    # The parts and Rust suites that were selected by name, or none for all of the form.
+    chosen: list
     source: Path
     programs: list
+
+    @functools.cached_property
+    def wanted(self):
+        return wanted_parts(self.chosen, self.form)
 
     @functools.cached_property
     def binaries(self):
@@ -201,19 +107,17 @@ class Plan:
             parallel = [job for job in parallel if job not in timed]
             alone = [replace(job, name=f"speed/{job.name}", environment={**job.environment, "MEERKAT_SPEED": "1"})
                      for job in speed(self) + timed]
-        order = list(LONGEST)
-        parallel.sort(key=lambda job: order.index(job.short_name) if job.short_name in LONGEST else len(order))
-        if self.form.is_long:
-            parallel = budgets.arrange(parallel)
+        parallel = budgets.arrange(parallel, self.form)
         return [[replace(job, limit=job.limit * self.form.patience) for job in jobs] for jobs in (parallel, alone)]
 
 
 def wanted_parts(chosen, form):
-    """`chosen`: the parts that are wanted, or none for all of the form."""
+    chosen = ["unit" if "/" in name else name for name in chosen]
     return [part for part in PARTS if part in chosen or not chosen and (form.is_long or part not in LONG_ONLY)]
 
 
-def run(wanted, form, source, progress):
+def run(chosen, form, source, progress):
+    wanted = wanted_parts(chosen, form)
     progress.pending = [part for part in wanted if part != "lint"]
     if "lint" in wanted:
         progress.run(lint(source))
@@ -232,7 +136,7 @@ def run(wanted, form, source, progress):
         programs, artifacts = build(source, *["--examples", "--bench=*"] * form.is_long)
         cache.thin(Path(os.environ["CARGO_TARGET_DIR"]), artifacts)
         preparing.finish()
-        plan = Plan(form, wanted, source, programs)
+        plan = Plan(form, chosen, source, programs)
         os.environ["MEERKAT_BIN"] = str(plan.binaries["meerkat"])
         os.environ["MEERKAT_TEST_BUILD"] = str(plan.binaries["meerkat"].parent)
         parallel, alone = plan.jobs()
@@ -299,7 +203,7 @@ def lint(source):
 
 
 def job(plan, name, command, **more):
-    return Job(name, command, LONGEST.get(name.rpartition("/")[2], 1), **{"folder": plan.source, **more})
+    return Job(name, command, **{"folder": plan.source, **more})
 
 
 def rust_job(plan, name, suite, tests, *options, variables=None, **more):
@@ -337,11 +241,12 @@ def optimized(plan, job):
 
 
 def unit(plan):
-    # In both forms, so that both report a stale entry.
-    short_form = rust_suites.without(plan.suites, SLOW_TESTS, GATE_TESTS)
     storm_tests = {name: plan.suites[name].matching(patterns) for name, patterns in STORM_TESTS.items()}
     jobs = []
-    for name, suite in (plan.suites if plan.form.is_long else short_form).items():
+    is_whole = not plan.chosen or "unit" in plan.chosen
+    for name, suite in plan.suites.items():
+        if name == SCENARIOS or not (is_whole or name in plan.chosen):
+            continue
         elsewhere = {*thresholds.rust_tests(suite) * ("speed" in plan.wanted), *storm_tests.get(name, []) * ("storms" in plan.wanted)}
         # The cluster tests run one at a time, so their slow ones add up.
         longer = {}
@@ -349,20 +254,36 @@ def unit(plan):
             longer = {"limit": 1800, "port_shares": 4} if plan.form.is_long else {"port_shares": 2}
         elif name == "tests/meerkatctl":
             longer = {"variables": {"MEERKAT_FLOOD_READERS": str(plan.form.flood_readers)}}
-        if tests := [test for test in suite.tests if test not in elsewhere]:
+        if tests := [test for test in (suite.tests if plan.form.is_long else suite.short_tests) if test not in elsewhere]:
             jobs.append(rust_job(plan, name, suite, tests, **longer))
-    return jobs + replicated_scenarios(plan) if plan.form.is_long else jobs
+    return jobs
 
 
-def replicated_scenarios(plan):
-    suite = plan.suites["tests/scenarios"]
-    cases = rust_suites.listing(suite.program.path, "--replicated")
-    one, three = ([case for case in cases if case.endswith(end)] for end in (" on one replica", " on three replicas"))
-    if (stride := plan.form.three_replicas_stride) > 1:
-        slow = {case.replace(" on two nodes", " on three replicas") for case in SLOW_TESTS[suite.name]}
-        three = [case for case in three[::stride] if case not in slow]
-    return [rust_job(plan, f"{suite.name}-{name}", suite, tests, "--replicated", limit=1800)
-            for name, tests in (("replica", one), ("replicas", three))]
+def scenarios(plan):
+    suite, jobs = plan.suites[SCENARIOS], []
+    for setup, stride in plan.form.scenario_strides.items():
+        cases = rust_suites.listing(suite.program.path, "--on", setup)
+        if stride > 1:
+            # By name and not by position, so that a new scenario does not change the sample.
+            cases = [case for case in cases if zlib.crc32(case.encode()) % stride == 0 and not takes_minutes(plan, case)]
+        jobs.append(rust_job(plan, f"scenarios/{setup}", suite, cases, "--on", setup, limit=1800))
+    return jobs
+
+
+def takes_minutes(plan, scenario):
+    """A cluster simulates each of its heartbeats meanwhile, which is too slow for a sample."""
+    text = (plan.source / f"tests/scenarios/{scenario}.scenario").read_text()
+    return re.search(r"time passes: \d+ ?(min|h)$", text, re.M)
+
+
+def cargo(plan):
+    # It shares the compiled dependencies, but its `meerkat` has other features, and must not replace that of the other jobs.
+    shared = os.environ["CARGO_TARGET_DIR"]
+    directories = {"CARGO_BUILD_BUILD_DIR": shared, "CARGO_TARGET_DIR": f"{shared}/default-features"}
+    # Without root, and without a route to the services of the other jobs.
+    script = "ip link set lo up && exec unshare --map-user=1 cargo test --frozen --no-fail-fast"
+    return [job(plan, "cargo", ["unshare", "--net", "sh", "-c", script], environment=directories, needs=(namespaces,),
+                builds=(preparation(plan, "cargo", ["cargo", "test", "--locked", "--no-run"], environment=directories),))]
 
 
 def interop(plan):

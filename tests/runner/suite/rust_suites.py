@@ -2,7 +2,7 @@
 import functools
 import re
 import subprocess
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 
 from build import Program
 
@@ -17,6 +17,11 @@ class Suite:
     name: str
     program: Program
     tests: list
+
+    @property
+    def short_tests(self):
+        """A test in a module named `long` runs only in the long form."""
+        return [test for test in self.tests if "long" not in test.split("::")[:-1]]
 
     def matching(self, patterns):
         """Returns the tests whose names contain one of the patterns. Each pattern must match."""
@@ -38,18 +43,6 @@ def find(programs):
             name = f"{program.package.name}/{module}"
             suites.setdefault(name, Suite(name, program, [])).tests.append(test)
     return suites
-
-
-def without(suites, slow, kept):
-    """Leaves out the tests that match `slow` and not `kept`. Both map the names of suites to patterns."""
-    if stale := {*slow, *kept} - set(suites):
-        raise UnknownTests(f"no suite is named {sorted(stale)}")
-    remaining = {}
-    for name, suite in suites.items():
-        skipped = set(suite.matching(slow.get(name, []))) - set(suite.matching(kept.get(name, [])))
-        if tests := [test for test in suite.tests if test not in skipped]:
-            remaining[name] = replace(suite, tests=tests)
-    return remaining
 
 
 @functools.cache

@@ -39,10 +39,6 @@ class Job:
     builds: tuple = ()
 
     @property
-    def short_name(self):
-        return self.name.rpartition("/")[2]
-
-    @property
     def fingerprint(self):
         """Changes with the job's tests and parameters, so that a continued run repeats the job."""
         parts = [*self.command, *sorted(self.environment.items())]

@@ -11,7 +11,7 @@ def report(progress: Progress, budgets: dict[str, int], notes: list[str]) -> int
     """Returns the exit code. `budgets` has the planned seconds of jobs, and `notes` further lines to print."""
     results = progress.results + progress.earlier
     _print_details(results)
-    print(f"\n{'part':32}{'seconds':>8}{'budget' * bool(budgets):>8}{'busy':>8}{'passed':>8}{'failed':>8}")
+    print(f"\n{'part':32}{'seconds':>8}{'budget':>8}{'busy':>8}{'passed':>8}{'failed':>8}")
     for one in sorted(results, key=lambda one: -one.seconds):
         origin = f"  earlier run, {one.commit}" if one.run else ""
         print(f"{one.name:32}{one.seconds:8.0f}{budgets.get(one.name, ''):>8}{one.busy:8.0f}{one.passed:8}{one.failed:8}{origin}")
