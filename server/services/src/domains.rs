@@ -58,23 +58,10 @@ pub struct SealedPair {
 }
 
 impl SealedPair {
-    /// Seals `key` with `secret`. Only the certificates in `pem` are kept, because many files also
-    /// contain the key.
-    pub fn seal(pem: &str, key: &str, secret: &Secret) -> Option<SealedPair> {
-        const END: &str = "-----END CERTIFICATE-----";
-        let sections = pem
-            .split_inclusive(END)
-            .filter(|section| section.ends_with(END));
-        let chain = sections
-            .filter_map(|section| {
-                Some(format!(
-                    "{}\n",
-                    &section[section.rfind("-----BEGIN CERTIFICATE")?..]
-                ))
-            })
-            .collect();
+    /// Seals `key` with `secret`. `chain` is stored unencrypted, so it must hold only certificates.
+    pub fn seal(chain: &str, key: &str, secret: &Secret) -> Option<SealedPair> {
         Some(SealedPair {
-            chain,
+            chain: chain.to_owned(),
             sealed_key: Sealed::new(key.as_bytes(), secret)?,
         })
     }

@@ -32,12 +32,10 @@ pub enum CertificateErrorKind {
     #[error("is binary (DER or PKCS #12); convert it to PEM with openssl")]
     Binary,
     /// A PEM section contains certificates in an unsupported format.
-    #[error("has an unsupported {label} section at line {line}; convert it with `{converter}`")]
+    #[error("has an unsupported {label} section; convert it with `{converter}`")]
     Unsupported {
         /// The section's label, such as `PKCS7`.
-        label: String,
-        /// The line of its BEGIN marker.
-        line: usize,
+        label: &'static str,
         /// The command that converts the format.
         converter: &'static str,
     },

@@ -29,14 +29,15 @@ fn variants(first: &str, second: &str) -> Vec<(&'static str, Vec<u8>)> {
         ("escaped newlines", each_line("", "\\n")),
         ("two byte order marks", format!("\u{feff}{first}\u{feff}{second}").into()),
         ("UTF-16", utf16(&clean, u16::to_be_bytes)),
-        ("mixed encodings", [utf16(first, u16::to_le_bytes), second.into()].concat()),
+        ("UTF-16, then ASCII", [utf16(first, u16::to_le_bytes), second.into()].concat()),
+        ("ASCII, then UTF-16", [first.into(), utf16(second, u16::to_le_bytes)].concat()),
         (
             "quoted markers",
-            format!("# From -----BEGIN CERTIFICATE----- to -----END CERTIFICATE-----\n{first}Next: -----BEGIN\n{second}").into(),
+            format!("# From -----BEGIN CERTIFICATE----- to -----END CERTIFICATE-----\n{first}subject=CN=FRONT-END CA\n{second}").into(),
         ),
         (
             "comments",
-            [b"# M\xfcnchen".as_slice(), first.as_bytes(), b"subject=CN = a\n", second.as_bytes()].concat(),
+            [b"# M\xfcnchen\n".as_slice(), first.as_bytes(), b"subject=CN = a\n", second.as_bytes()].concat(),
         ),
     ]
 }
@@ -76,12 +77,8 @@ fn every_variant_is_read_as_the_clean_file() {
 fn a_certificate_that_is_commented_out_is_not_trusted() {
     let kept = Fixture::new().authority;
     let removed = Fixture::new().authority.pem();
-    let every_line = removed
-        .lines()
-        .map(|line| format!("# {line}\n"))
-        .collect::<Vec<_>>()
-        .concat();
-    for removed in [every_line, format!("#{removed}")] {
+    for sign in ["#", "# ", "; ", "// "] {
+        let removed = String::from_iter(removed.lines().map(|line| [sign, line, "\n"].concat()));
         let certificates =
             pem::certificates(format!("{removed}{}", kept.pem()).as_bytes()).unwrap();
         assert_eq!(certificates, [kept.der().clone()]);
@@ -89,47 +86,41 @@ fn a_certificate_that_is_commented_out_is_not_trusted() {
 }
 
 #[test]
-fn a_damaged_second_certificate_is_an_error_with_its_line() {
+fn a_damaged_certificate_is_an_error() {
     let authority = Fixture::new().authority;
     let good = authority.pem();
-    let line = good.lines().count() + 1;
     let lines = good.lines().collect::<Vec<_>>();
     let without = |at: usize| [&lines[..at], &lines[at + 1..]].concat().join("\n");
-    for (second, expected) in [
-        (without(0), "BEGIN line is missing".to_owned()),
-        (
-            without(2),
-            format!("the one at line {line} has the wrong length"),
-        ),
-        (
-            without(lines.len() - 1),
-            format!("the section at line {line} has no END line"),
-        ),
-        (
-            good.replace("-----", "—–"),
-            format!("line {line} belongs to a section"),
-        ),
+    let incomplete = "a BEGIN or END line is missing or damaged";
+    for (damaged, expected) in [
+        (without(0), incomplete),
+        (format!("#{good}"), incomplete),
+        (without(2), "the one at position 2 has the wrong length"),
+        (without(lines.len() - 1), incomplete),
+        (good[..15].to_owned(), incomplete),
+        (good.replace("-----", "—–"), incomplete),
+        (good.replace(' ', "\u{a0}"), incomplete),
         (
             good.replace("END CERTIFICATE", "END PRIVATE KEY"),
-            "does not match its BEGIN line".to_owned(),
+            incomplete,
         ),
-        (
-            good.replace('\n', "\n> "),
-            format!("the section at line {line} contains '>'"),
-        ),
+        (good.replace('\n', "\n> "), "a section contains '>'"),
         (
             good.replace("CERTIFICATE", "PKCS7"),
-            "convert it with `openssl pkcs7 -print_certs`".to_owned(),
+            "convert it with `openssl pkcs7 -print_certs`",
         ),
         (
             good.replace("CERTIFICATE", "TRUSTED CERTIFICATE"),
-            "convert it with `openssl x509`".to_owned(),
+            "convert it with `openssl x509`",
         ),
     ] {
-        let error = pem::certificates(format!("{good}{second}").as_bytes())
-            .unwrap_err()
-            .to_string();
-        assert!(error.contains(&expected), "{error}");
+        for text in [
+            format!("{good}{damaged}"),
+            format!("{good}{damaged}\n{good}"),
+        ] {
+            let error = pem::certificates(text.as_bytes()).unwrap_err().to_string();
+            assert!(error.contains(expected), "{error}: {text}");
+        }
     }
     assert!(
         pem::certificates(authority.der())
