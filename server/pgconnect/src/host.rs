@@ -12,7 +12,7 @@ use sqlx::ConnectOptions;
 use sqlx::postgres::{PgConnectOptions, PgConnection, PgSslMode};
 
 use crate::addresses::{self, StalledAddresses};
-use crate::relay::{self, AllowedMethods, SaltedPasswords};
+use crate::relay::{self, AllowedMethods};
 use crate::tls::{TlsError, TlsFiles, TlsMode, TlsSettings};
 
 /// The size of each connection's prepared statement cache. It exceeds the number of distinct
@@ -57,7 +57,6 @@ struct History {
     /// The error after which a connection first continued without TLS.
     fallback: OnceLock<String>,
     stalled: StalledAddresses,
-    salted_passwords: SaltedPasswords,
 }
 
 impl Host {
@@ -94,19 +93,9 @@ impl Host {
         })
     }
 
-    /// Returns the SCRAM iteration count of a login that was cancelled while it computed them. It
-    /// explains a timeout.
-    pub fn unfinished_iterations(&self) -> Option<u32> {
-        self.history.salted_passwords.unfinished_iterations()
-    }
-
     /// Returns why a connection with `sslmode=prefer` has continued without TLS, if one has.
     pub fn fallback_reason(&self) -> Option<&str> {
         self.history.fallback.get().map(String::as_str)
-    }
-
-    pub(crate) fn salted_passwords(&self) -> &SaltedPasswords {
-        &self.history.salted_passwords
     }
 
     /// Returns this host with one of its addresses. TLS still verifies the name.

@@ -16,8 +16,8 @@
 //! * A failed handshake never leads to plain text. `ssl=true` does not weaken an earlier `sslmode`.
 //! * The server uses the writable primary, whatever `target_session_attrs` says. Hosts are never
 //!   shuffled.
-//! * `connect_timeout` overrides `connect_seconds`. It limits a host with all its addresses, and
-//!   the computation of SCRAM iterations.
+//! * `connect_timeout` overrides `connect_seconds`. It limits a host with all its addresses.
+//! * A login through `relay` allows at most 100,000 SCRAM iterations, as the JDBC driver does.
 //! * An unknown parameter is a warning, or an error if it resembles a TLS setting.
 //! * The names of sqlx work: `ssl-mode`, `ssl-ca`, `ssl-root-cert`, `ssl-cert`, `ssl-key` and
 //!   `options[NAME]`. So do values in upper case, an unescaped `@` or `%` in the user or password,

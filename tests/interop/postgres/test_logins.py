@@ -27,10 +27,10 @@ def dropping_packets(address):
         yield
 
 
-def create_user(postgres, iterations, computed=None):
+def create_user(postgres, iterations):
     """Stores a verifier directly, because `scram_iterations` needs PostgreSQL 16. Returns the URL."""
     name, salt = unique("scram"), os.urandom(16)
-    salted = hashlib.pbkdf2_hmac("sha256", PASSWORD.encode(), salt, computed or iterations)
+    salted = hashlib.pbkdf2_hmac("sha256", PASSWORD.encode(), salt, iterations)
     client_key, server_key = (hmac.digest(salted, text, "sha256") for text in (b"Client Key", b"Server Key"))
     encoded = [base64.b64encode(part).decode() for part in (salt, hashlib.sha256(client_key).digest(), server_key)]
     verifier = "SCRAM-SHA-256${}:{}${}:{}".format(iterations, *encoded)
@@ -61,15 +61,15 @@ def test_second_address_is_tried_if_the_first_drops_packets(programs, new_node, 
         assert "password authentication failed" in run(*prefix, *wrong.offline_command("db", "status")).stderr
 
 
-@pytest.mark.parametrize("parameters", ["channel_binding=require", pytest.param("sslmode=require", marks=pytest.mark.long)])
-def test_many_scram_iterations_are_accepted(postgres, new_node, parameters):
-    url = f"{create_user(postgres, 100_001)}?connect_timeout=25&{parameters}"
+@pytest.mark.long
+@pytest.mark.parametrize(("parameters", "iterations"), [("channel_binding=require", 100_000), ("sslmode=require", 100_001)])
+def test_many_scram_iterations_are_accepted(postgres, new_node, parameters, iterations):
+    url = f"{create_user(postgres, iterations)}?connect_timeout=25&{parameters}"
     assert run(postgres.programs / "psql", "-Xwc", "SELECT", url).returncode == 0
     done = run(*new_node(url).offline_command("db", "status"))
     assert done.returncode == 0, done.stderr
 
 
-@pytest.mark.long
-def test_timeout_names_the_scram_iterations(postgres, new_node):
-    url = f"{create_user(postgres, 2_000_000_000, computed=1)}?connect_timeout=2&channel_binding=require"
-    assert "demands 2000000000 SCRAM iterations" in run(*new_node(url).offline_command("db", "status")).stderr
+def test_error_names_the_limit_of_scram_iterations(postgres, new_node):
+    url = f"{create_user(postgres, 100_001)}?channel_binding=require"
+    assert "scram_iterations of at most 100,000" in run(*new_node(url).offline_command("db", "status")).stderr

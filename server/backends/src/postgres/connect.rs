@@ -188,12 +188,7 @@ async fn in_time<T, F: Future<Output = Result<T, OpenError>>>(
     let (named, limit) = (&options.context, options.connect_timeout);
     let deadline = Instant::now() + limit;
     let connected = timeout_at(deadline, options.hosts[host].connect()).await;
-    let connected = connected.map_err(|_| {
-        OpenError::Unavailable(match options.hosts[host].unfinished_iterations() {
-            Some(iterations) => slow_scram(named, limit, iterations),
-            None => no_answer(named, limit),
-        })
-    })?;
+    let connected = connected.map_err(|_| OpenError::Unavailable(no_answer(named, limit)))?;
     let connection = connected.map_err(|error| OpenError::of(error, named))?;
     let outcome = timeout_at(deadline, next(connection)).await;
     outcome.unwrap_or_else(|_| Err(OpenError::NoBackend(no_backend(named, limit))))
@@ -254,14 +249,6 @@ async fn start_session(
 pub fn no_answer(named: &ErrorContext, limit: Duration) -> StoreError {
     StoreError::Unavailable(format!(
         "{} did not answer within {} s",
-        named.place,
-        limit.as_secs()
-    ))
-}
-
-fn slow_scram(named: &ErrorContext, limit: Duration, iterations: u32) -> StoreError {
-    StoreError::Unavailable(format!(
-        "{} demands {iterations} SCRAM iterations, which take longer than the connect timeout of {} s: raise the timeout, or set the password again with a lower scram_iterations",
         named.place,
         limit.as_secs()
     ))

@@ -1,15 +1,18 @@
 //! Authentication on sqlx's behalf, with `channel_binding` and `require_auth` (PostgreSQL manual,
 //! "Message Flow" and "SASL Authentication").
 
+use std::io;
+
 use bytes::BytesMut;
 use postgres_protocol::authentication::md5_hash;
-use postgres_protocol::authentication::sasl::{SCRAM_SHA_256, SCRAM_SHA_256_PLUS};
+use postgres_protocol::authentication::sasl::{
+    ChannelBinding, SCRAM_SHA_256, SCRAM_SHA_256_PLUS, ScramSha256,
+};
 use postgres_protocol::message::frontend;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWriteExt};
 use tokio::net::UnixStream;
 
 use super::Socket;
-use super::scram::{ExpectChallenge, ExpectSignature, ScramError};
 use crate::{Host, UrlError};
 
 /// The limit for a message before the login has succeeded.
@@ -62,15 +65,20 @@ pub enum LoginError {
     CertificateNotSent,
     #[error("the socket belongs to another user than requirepeer names")]
     WrongPeer,
-    #[error(transparent)]
-    Scram(ScramError),
+    #[error(
+        "the server's SCRAM challenge is refused: {0}; with this URL, the password must have been set \
+         with a scram_iterations of at most 100,000"
+    )]
+    Challenge(io::Error),
+    #[error("the server failed to prove that it knows the password: {0}")]
+    Signature(io::Error),
 }
 
 /// The progress of a login.
 enum Exchange {
     NotStarted,
-    ScramChallenge(ExpectChallenge),
-    ScramSignature(Box<ExpectSignature>),
+    ScramChallenge(ScramSha256),
+    ScramSignature(ScramSha256),
     Complete,
 }
 
@@ -136,14 +144,17 @@ impl Exchange {
             }
             (Exchange::NotStarted, SASL) => return start_scram(data, host, channel, reply),
             (Exchange::NotStarted, _) => return Err(LoginError::UnsupportedMethod.into()),
-            (Exchange::ScramChallenge(scram), SASL_CONTINUE) => {
-                let answering = scram.answer(data, &host.password, host.salted_passwords());
-                let (proof, scram) = answering.await.map_err(LoginError::Scram)?;
-                frontend::sasl_response(proof.as_bytes(), reply)?;
-                return Ok(Exchange::ScramSignature(Box::new(scram)));
+            (Exchange::ScramChallenge(mut scram), SASL_CONTINUE) => {
+                // PBKDF2 takes too long for the runtime's thread.
+                let challenge = data.to_vec();
+                let update = move || scram.update(&challenge).map(|()| scram);
+                let updated = tokio::task::spawn_blocking(update).await;
+                let scram = (updated.map_err(io::Error::from)?).map_err(LoginError::Challenge)?;
+                frontend::sasl_response(scram.message(), reply)?;
+                return Ok(Exchange::ScramSignature(scram));
             }
-            (Exchange::ScramSignature(scram), SASL_FINAL) => {
-                scram.verify(data).map_err(LoginError::Scram)?
+            (Exchange::ScramSignature(mut scram), SASL_FINAL) => {
+                scram.finish(data).map_err(LoginError::Signature)?
             }
             (Exchange::Complete, OK) => {}
             // This includes an AuthenticationOk before the server's proof.
@@ -165,10 +176,11 @@ fn start_scram(
             .any(|offered| offered == name.as_bytes())
     };
     let (mechanism, binding) = match &channel.end_point {
-        Some(hash) if host.requirements.channel_binding && offers(SCRAM_SHA_256_PLUS) => {
-            (SCRAM_SHA_256_PLUS, Some(hash.clone()))
-        }
-        _ if offers(SCRAM_SHA_256) => (SCRAM_SHA_256, None),
+        Some(hash) if host.requirements.channel_binding && offers(SCRAM_SHA_256_PLUS) => (
+            SCRAM_SHA_256_PLUS,
+            ChannelBinding::tls_server_end_point(hash.clone()),
+        ),
+        _ if offers(SCRAM_SHA_256) => (SCRAM_SHA_256, ChannelBinding::unsupported()),
         _ => return Err(LoginError::UnsupportedMethod.into()),
     };
     check_method(
@@ -177,8 +189,8 @@ fn start_scram(
         host,
         channel,
     )?;
-    let scram = ExpectChallenge::new(binding);
-    frontend::sasl_initial_response(mechanism, scram.first_message().as_bytes(), reply)?;
+    let scram = ScramSha256::new(host.password.as_bytes(), binding);
+    frontend::sasl_initial_response(mechanism, scram.message(), reply)?;
     Ok(Exchange::ScramChallenge(scram))
 }
 

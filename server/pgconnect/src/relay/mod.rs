@@ -3,7 +3,6 @@
 //! a Unix socket within this process.
 
 mod login;
-mod scram;
 
 use std::io;
 use std::sync::Arc;
@@ -24,7 +23,6 @@ use crate::host::socket_path;
 use crate::tls::{TlsError, TlsFiles};
 pub use login::AllowedMethods;
 use login::{Channel, LoginError};
-pub use scram::SaltedPasswords;
 
 trait Socket: AsyncRead + AsyncWrite + Send + Unpin {}
 
