@@ -5,7 +5,6 @@
 //! their source is unavailable.
 
 mod http;
-mod private_ca;
 mod sources;
 
 use std::sync::Arc;
@@ -21,7 +20,6 @@ use parking_lot::Mutex;
 use tokio::time::{Instant, timeout};
 
 pub use http::http_client;
-pub use private_ca::http_client_with_cas;
 pub use sources::{ChainError, Source, region_of_environment};
 
 /// Temporary credentials are refreshed this long before they expire, or at half of their lifetime

@@ -29,6 +29,9 @@ pub enum MskError {
     /// There are no AWS credentials.
     #[error(transparent)]
     Credentials(#[from] ChainError),
+    /// The client for the credentials cannot be created.
+    #[error("failed to set up TLS: {0}")]
+    Tls(#[from] rustls::Error),
     /// The SDK failed to sign the URL.
     #[error(transparent)]
     Signing(Box<dyn Error + Send + Sync>),
@@ -44,7 +47,7 @@ impl Signer {
         let region = region
             .or_else(aws::region_of_environment)
             .ok_or(MskError::UnknownRegion)?;
-        let http = aws::http_client();
+        let http = aws::http_client(None, TOKEN_LIMIT)?;
         Ok(Signer {
             chain: Chain::new(http, region.clone()),
             region,

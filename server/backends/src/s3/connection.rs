@@ -18,12 +18,10 @@ use super::credentials::Keys;
 use crate::aws;
 
 pub fn connector(options: &Options) -> Result<SharedHttpClient, StoreError> {
-    let Some(text) = &options.authorities else {
-        return Ok(aws::http_client());
-    };
-    let certificates = pem::certificates(text)
+    let certificates = options.authorities.as_deref().map(pem::certificates);
+    let certificates = (certificates.transpose())
         .map_err(|fault| StoreError::Unavailable(format!("the file of storage.s3.ca {fault}")))?;
-    aws::http_client_with_cas(TrustedCas::new(certificates), options.wait)
+    aws::http_client(certificates.map(TrustedCas::new), options.wait)
         .map_err(|error| StoreError::Unavailable(format!("failed to set up TLS: {error}")))
 }
 

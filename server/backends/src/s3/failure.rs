@@ -107,12 +107,9 @@ impl ErrorContext {
     }
 
     fn unreachable(&self, doing: &str, why: &str) -> StoreError {
-        let help = if why.contains("certificate") || why.contains("UnknownIssuer") {
+        let help = if why.contains("certificate") {
             "set storage.s3.ca to the CA of its certificate"
-        } else if matches!(
-            ProxySettings::from_environment().proxy(),
-            Ok(Some(_)) | Err(_)
-        ) {
+        } else if ProxySettings::from_environment().has_proxy() {
             "check storage.s3.endpoint, that the service is running, and HTTPS_PROXY and NO_PROXY"
         } else {
             "check storage.s3.endpoint and that the service is running"

@@ -10,13 +10,14 @@ use std::time::Duration;
 use hyper::header::{HeaderValue, USER_AGENT};
 use hyper::{HeaderMap, Uri};
 use hyper_util::client::legacy::connect::proxy::Tunnel;
+use hyper_util::client::proxy::matcher::Intercept;
 use hyper_util::rt::TokioIo;
 use meerkat_base::future::Fut;
 use socket2::{SockRef, TcpKeepalive};
 use tokio::net::TcpStream;
 use tower_service::Service;
 
-use super::proxy::{Proxy, ProxySettings};
+use super::proxy::ProxySettings;
 use super::{AddressPolicy, PRODUCT, happy_eyeballs, transport};
 
 /// Keeps an idle connection in the tables of NAT gateways and firewalls.
@@ -54,7 +55,7 @@ impl Connector {
         let is_https = url.scheme_str() == Some("https");
         let host = url.host().unwrap_or_default();
         let port = url.port_u16().unwrap_or(if is_https { 443 } else { 80 });
-        if is_https && let Some(proxy) = self.proxy.proxy_for(host, port)? {
+        if let Some(proxy) = self.proxy.proxy_for(&url, port)? {
             return self.tunnel(proxy, host, port).await;
         }
         let stream = happy_eyeballs::connect(self.resolve(host).await?, port).await?;
@@ -62,7 +63,7 @@ impl Connector {
         Ok(TokioIo::new(stream))
     }
 
-    async fn tunnel(&self, proxy: Proxy, host: &str, port: u16) -> io::Result<Stream> {
+    async fn tunnel(&self, proxy: Intercept, host: &str, port: u16) -> io::Result<Stream> {
         // The proxy must not resolve a name that a user chose: it might get a private address.
         let checked = match self.reach {
             AddressPolicy::Any => None,
@@ -83,14 +84,14 @@ impl Connector {
             has_localhost_names: false,
         };
         let headers = HeaderMap::from_iter([(USER_AGENT, HeaderValue::from_static(PRODUCT))]);
-        let mut tunnel = Tunnel::new(proxy.url.clone(), direct).with_headers(headers);
-        if let Some(authorization) = proxy.authorization {
-            tunnel = tunnel.with_auth(authorization);
+        let mut tunnel = Tunnel::new(proxy.uri().clone(), direct).with_headers(headers);
+        if let Some(authorization) = proxy.basic_auth() {
+            tunnel = tunnel.with_auth(authorization.clone());
         }
         let connecting = tunnel.call(target.parse::<Uri>().map_err(io::Error::other)?);
-        connecting
-            .await
-            .map_err(|error| io::Error::other(format!("proxy {}: {}", proxy.url, transport(error))))
+        connecting.await.map_err(|error| {
+            io::Error::other(format!("proxy {}: {}", proxy.uri(), transport(error)))
+        })
     }
 
     async fn resolve(&self, host: &str) -> io::Result<Vec<SocketAddr>> {

@@ -250,11 +250,14 @@ async def https_requests_use_the_proxy():
     host, (proxy, address) = lab.new_host("accounts"), lab.new_host("proxy")
     url, _ = await web_service(says_true, host, lab.certificate(host[0]))
     lab.CLEANUP.get().callback((await asyncio.start_server(tunnel, address, 3128)).close)
-    for exceptions, is_direct in ((f"ample,{host[0]}:8443,10.0.0.0/8", False), ("localhost, .EXAMPLE", True), ("*", True)):
+    for exceptions, is_direct in ((f"ample,{host[0]}:8443,10.0.0.0/8", False), ("localhost, .EXAMPLE", True), ("*", True),
+                                  ("a.test *.example", True), (f"{host[0]}:443", True)):
         answer, _ = await log_in(HTTPS_PROXY=f"http://us:p%40ss@{proxy}:3128/", NO_PROXY=exceptions)
         has(answer, "<bound")
         assert [head.split()[:2] for head in requests] == [["CONNECT", f"{host[0]}:443"]] * (not is_direct), requests
     for value, reason in ((f"us:hunter2@{proxy}:3128", "proxy authorization required"),
+                          (f"http://us:a@hunter2@{proxy}", "HTTPS_PROXY must have the form"),
+                          (f"http://us:hunter2/a@{proxy}", "HTTPS_PROXY must have the form"),
                           (f"socks5://us:hunter2@{proxy}", "HTTPS_PROXY must have the form")):
         answer, log = await log_in(HTTPS_PROXY=value)
         has(answer, LATER)
