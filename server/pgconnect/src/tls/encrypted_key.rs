@@ -1,5 +1,6 @@
 //! Decrypts a private key with `sslpassword`. It supports OpenSSL's default format: PKCS #8 with
-//! PBES2, PBKDF2 and AES in CBC mode (RFC 5958 section 3, RFC 8018 section 6.2).
+//! PBES2, PBKDF2 and AES in CBC mode (RFC 5958 section 3, RFC 8018 section 6.2). aws-lc-rs cannot read
+//! that format, and `pkcs8` would add 14 crates to every build.
 
 use std::num::NonZeroU32;
 

@@ -1,10 +1,17 @@
 //! Verifies a chain against the certificates of an operator's CA file (RFC 5280 section 6), with
 //! the rules of `openssl verify`.
 //!
-//! webpki is made for public CAs. It takes each trusted certificate for an unrestricted CA that
-//! never expires, and lacks what private CAs use, such as constraints on email addresses. It
-//! therefore verifies only against the system's CAs. docs/configure/trusted-cas.md lists the
-//! differences from OpenSSL, and `test_chains.py` compares the two.
+//! docs/configure/trusted-cas.md lists the differences from OpenSSL, and `test_chains.py` compares
+//! the two. No library accepts those chains and also builds with only Rust and a C compiler:
+//!
+//! * `openssl` needs the system's headers, or Perl for `vendored`. Its feature `aws-lc` needs bindgen
+//!   with libclang, and a C++ compiler. `aws-lc-sys` alone offers only unsafe calls.
+//! * webpki takes each trusted certificate for a CA that never expires. It refuses constraints on
+//!   email addresses, URIs and directory names, critical policies, and revocation lists of version 1.
+//!   It therefore verifies only against the system's CAs.
+//! * `pkix-path` also ignores the expiry and usage of a trusted certificate, and reads no list of
+//!   version 1. `x509-validator` has no revocation and no constraints on email addresses.
+//!   `synta-x509-verification` refuses version 1, and ignores a missing or expired list.
 
 mod constraints;
 mod defect;
