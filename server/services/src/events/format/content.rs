@@ -6,7 +6,7 @@ use meerkat_router::storable::LIGHT_AFFILIATIONS;
 use xmpp_core::{Element, Jid, Stanza, Type, ns};
 
 use super::super::head::{bare, unescaped};
-use super::super::json::{Members, Object};
+use super::super::json::{Object, Pairs};
 use super::truncate_with_ellipsis;
 use crate::conversation::content::reactions_of;
 use crate::conversation::{MessageContent, MessageKind};
@@ -23,15 +23,15 @@ pub(super) fn write_kind(kind: &MessageKind, event: &mut Object) {
         MessageKind::Read(id) => ("read", Some(id)),
         MessageKind::Receipt(id) => ("receipt", Some(id)),
     };
-    event.text("kind", name);
+    event.add("kind", name);
     if let Some(id) = target {
-        event.text("target_id", &truncate_with_ellipsis(id));
+        event.add("target_id", truncate_with_ellipsis(id));
     }
 }
 
 /// Adds the sender, the room and the kind of a stored message to `event`. Returns the content
 /// separately, because an event may be too large for it.
-pub(super) fn describe(stanza: &Stanza, event: &mut Object) -> Members {
+pub(super) fn describe(stanza: &Stanza, event: &mut Object) -> Object {
     let from = stanza.from.as_ref().map_or("", Jid::bare_str);
     // Only rooms store groupchat messages. They replace any `<x/>` of the sender with their own
     // (XEP-0313 section 5.1.2), whereas in other messages it may be forged.
@@ -42,16 +42,16 @@ pub(super) fn describe(stanza: &Stanza, event: &mut Object) -> Members {
         let item = user.as_ref().and_then(|user| user.elements().next());
         let sender = item.and_then(|item| item.attribute("jid"));
         event
-            .text("room", from)
-            .text("sender", sender.map_or(from, bare));
+            .add("room", from)
+            .add("sender", sender.map_or(from, bare));
     } else {
-        event.text("sender", from);
+        event.add("sender", from);
     }
     let kind = MessageKind::of(stanza, is_in_room);
     write_kind(&kind, event);
 
-    let mut content = Object::new(stanza.payload.len_bytes());
-    content.text_or_null("body", body(stanza).as_deref());
+    let mut content = Object::with_capacity(stanza.payload.len_bytes());
+    content.add("body", body(stanza));
     if kind == MessageKind::Membership
         && let Some(changes) = stanza.payload.get("x", LIGHT_AFFILIATIONS)
     {
@@ -59,31 +59,31 @@ pub(super) fn describe(stanza: &Stanza, event: &mut Object) -> Members {
     }
     if matches!(kind, MessageKind::Reaction(_)) {
         if let Some(emoji) = reactions_of(stanza) {
-            content.texts("reactions", emoji.iter().map(String::as_str));
+            content.add("reactions", emoji);
         }
     } else if MessageContent::without_body(stanza) != MessageContent::default() {
         write_parts(&MessageContent::of(stanza), &mut content);
     }
-    content.into_members()
+    content
 }
 
 /// Writes the parts that a plain message lacks, in the form that the API has.
 fn write_parts(parts: &MessageContent, content: &mut Object) {
-    content.text_or_null("text", parts.body.as_deref());
+    content.add("text", parts.body.as_deref());
     if !parts.attachments.is_empty() {
-        content.value("attachments", &parts.attachments);
+        content.add("attachments", &parts.attachments);
     }
     if let Some(reply) = &parts.reply_to {
-        content.value("reply_to", reply);
+        content.add("reply_to", reply);
     }
     if !parts.mentions.is_empty() {
-        content.value("mentions", &parts.mentions);
+        content.add("mentions", &parts.mentions);
     }
     if let Some(data) = &parts.data {
-        content.value("data", data);
+        content.add("data", data);
     }
     if parts.encrypted {
-        content.boolean("encrypted", true);
+        content.add("encrypted", true);
     }
 }
 
@@ -109,8 +109,5 @@ fn write_members(changes: &Element, content: &mut Object) {
         .elements()
         .filter_map(|user| Some((user.content(), user.attribute("affiliation")?)))
         .collect();
-    content.map(
-        "members",
-        users.iter().map(|(jid, new)| (jid.as_str(), *new)),
-    );
+    content.add("members", Pairs(&users));
 }

@@ -21,7 +21,7 @@ use xmpp_core::{BareJid, Jid, Stanza};
 
 use super::RemovedMessages;
 use super::head::{bare, head};
-use super::json::{JsonString, Members, Object};
+use super::json::{Object, Pairs};
 pub use push::PushDetails;
 pub use report::report_event;
 pub use room::{RoomChange, RoomSettings};
@@ -124,26 +124,25 @@ impl EventFormatter {
         if !is_accepted && !message.owners.iter().any(is_archived) {
             return;
         }
-        let mut common = Object::new(BASE_CAPACITY / 2);
-        common.text("from", from).text("to", to);
-        common.text(
+        let mut common = Object::with_capacity(BASE_CAPACITY / 2);
+        common.add("from", from).add("to", to);
+        common.add(
             "type",
-            &truncate_with_ellipsis(head.type_.as_deref().unwrap_or("normal")),
+            truncate_with_ellipsis(head.type_.as_deref().unwrap_or("normal")),
         );
-        common.text_or_null(
-            "message_id",
-            head.id.as_deref().map(truncate_with_ellipsis).as_deref(),
-        );
+        common.add("message_id", head.id.as_deref().map(truncate_with_ellipsis));
         if is_removed {
-            common.boolean("removed", true);
+            common.add("removed", true);
         }
         let parsed = Stanza::read_trusted(&message.stanza).ok();
         let content = parsed.map(|parsed| content::describe(&parsed, &mut common));
+        let mut with_stanza = Object::with_capacity(stanza.len() * 9 / 8 + 16);
+        with_stanza.add("stanza", &stanza);
         let reported = MessageFields {
             content,
-            common: common.into_members(),
+            common,
             time: format_utc(message.time),
-            stanza: JsonString::new(&stanza),
+            stanza: with_stanza,
             stanza_bytes: stanza.len(),
             from,
             to,
@@ -194,12 +193,9 @@ impl EventFormatter {
             format!("{other} {one}")
         };
         self.with_stanza(Topic::MessageAccepted, key, id, reported, |event| {
-            event.map(
-                "stanza_ids",
-                ids.iter().map(|(account, id)| (*account, id.as_str())),
-            );
+            event.add("stanza_ids", Pairs(ids));
             if is_sender_only {
-                event.boolean("sender_only", true);
+                event.add("sender_only", true);
             }
         })
     }
@@ -217,9 +213,9 @@ impl EventFormatter {
             reported,
             |event| {
                 event
-                    .text("account", account)
-                    .text("direction", direction)
-                    .text("with", with);
+                    .add("account", account)
+                    .add("direction", direction)
+                    .add("with", with);
             },
         )
     }
@@ -232,29 +228,27 @@ impl EventFormatter {
         reported: &MessageFields,
         more: impl Fn(&mut Object),
     ) -> Event {
-        let form = |stanza: Option<&JsonString>, content: Option<&Members>| {
+        let form = |stanza: Option<&Object>, content: Option<&Object>| {
             let mut event = start_event(
                 topic,
                 Some(id),
                 &reported.time,
                 BASE_CAPACITY
-                    + stanza.map_or(0, JsonString::len)
-                    + content.map_or(0, Members::len)
+                    + stanza.map_or(0, Object::len)
+                    + content.map_or(0, Object::len)
                     + reported.common.len(),
             );
-            event.members(&reported.common);
+            event.append(&reported.common);
             more(&mut event);
             match content {
-                Some(content) => event.members(content),
-                None => event
-                    .text_or_null("body", None)
-                    .boolean("body_omitted", true),
+                Some(content) => event.append(content),
+                None => event.add("body", ()).add("body_omitted", true),
             };
             match stanza {
-                Some(stanza) => event.serialized_text("stanza", stanza),
+                Some(stanza) => event.append(stanza),
                 None => event
-                    .text_or_null("stanza", None)
-                    .number("omitted_bytes", reported.stanza_bytes as i64),
+                    .add("stanza", ())
+                    .add("omitted_bytes", reported.stanza_bytes),
             };
             event.finish()
         };
@@ -276,11 +270,11 @@ impl EventFormatter {
 
 /// The fields shared by all events of one message, serialized once.
 struct MessageFields<'m> {
-    common: Members,
+    common: Object,
     /// `body` and the other content, unless the stanza is corrupt.
-    content: Option<Members>,
+    content: Option<Object>,
     time: String,
-    stanza: JsonString,
+    stanza: Object,
     stanza_bytes: usize,
     from: &'m str,
     to: &'m str,
@@ -292,12 +286,12 @@ fn owner_jid<'m>(owner: &Owner, from: &'m str, to: &'m str) -> &'m str {
 }
 
 fn start_event(topic: Topic, id: Option<&str>, time: &str, room: usize) -> Object {
-    let mut event = Object::new(room);
-    event.number("schema", SCHEMA).text("event", topic.as_str());
+    let mut event = Object::with_capacity(room);
+    event.add("schema", SCHEMA).add("event", topic.as_str());
     if let Some(id) = id {
-        event.text("id", id);
+        event.add("id", id);
     }
-    event.text("time", time);
+    event.add("time", time);
     event
 }
 
@@ -308,10 +302,10 @@ fn account(id: &str, event: &AccountEvent) -> Event {
         &format_utc(event.time),
         BASE_CAPACITY,
     );
-    form.text("account", event.account.as_str())
-        .text("action", event.change.as_str());
+    form.add("account", event.account.as_str())
+        .add("action", event.change.as_str());
     if let Some(reason) = &event.reason {
-        form.text("reason", reason);
+        form.add("reason", reason);
     }
     Event {
         topic: Topic::Account,
@@ -431,7 +425,7 @@ impl EventFormatter {
                 let id = saved.map(|(owner, id)| self.ids.encode(owner, id));
                 let mut event = start_event(topic, id.as_deref(), &time, BASE_CAPACITY);
                 message.write_fields(&mut event, message.from.as_ref());
-                event.texts("sessions", sessions.iter().map(Jid::as_str));
+                event.add("sessions", Vec::from_iter(sessions.iter().map(Jid::as_str)));
                 Event {
                     topic,
                     key: message.account.to_string(),
@@ -445,7 +439,7 @@ impl EventFormatter {
             } => {
                 let mut event = start_event(topic, None, &time, BASE_CAPACITY);
                 message.write_fields(&mut event, message.from.as_ref());
-                event.boolean("muted", *is_muted);
+                event.add("muted", is_muted);
                 details.write_fields(&mut event, push_body);
                 Event {
                     topic,
@@ -461,8 +455,8 @@ impl EventFormatter {
             } => {
                 let mut event = start_event(topic, None, &time, BASE_CAPACITY);
                 message.write_fields(&mut event, sender.as_ref());
-                event.text_or_null("room", message.from.as_ref().map(Jid::bare_str));
-                event.boolean("muted", *is_muted);
+                event.add("room", message.from.as_ref().map(Jid::bare_str));
+                event.add("muted", is_muted);
                 details.write_fields(&mut event, push_body);
                 Event {
                     topic,
@@ -472,7 +466,7 @@ impl EventFormatter {
             }
             BestEffortEvent::Presence { session, presence } => {
                 session_event(topic, &time, session, |event| {
-                    event.boolean("available", presence.is_some());
+                    event.add("available", presence.is_some());
                     let Some(PresenceSummary {
                         show,
                         status,
@@ -481,16 +475,16 @@ impl EventFormatter {
                     else {
                         return;
                     };
-                    event.text("show", show.as_deref().unwrap_or("available"));
-                    event.number("priority", i64::from(*priority));
+                    event.add("show", show.as_deref().unwrap_or("available"));
+                    event.add("priority", priority);
                     if let Some(status) = status {
-                        event.text("status", truncate(status));
+                        event.add("status", truncate(status));
                     }
                 })
             }
             BestEffortEvent::Session { session, opened } => {
                 session_event(topic, &time, session, |event| {
-                    event.text("action", if *opened { "opened" } else { "closed" });
+                    event.add("action", if *opened { "opened" } else { "closed" });
                 })
             }
         }
@@ -500,13 +494,12 @@ impl EventFormatter {
 impl MessageSummary {
     fn write_fields(&self, event: &mut Object, sender: Option<&Jid>) {
         event
-            .text("account", self.account.as_str())
-            .text_or_null("from", self.from.as_ref().map(Jid::as_str))
-            .text_or_null("sender", sender.map(Jid::bare_str));
-        event.text("type", self.type_).text_or_null(
-            "message_id",
-            self.id.as_deref().map(truncate_with_ellipsis).as_deref(),
-        );
+            .add("account", self.account.as_str())
+            .add("from", self.from.as_ref().map(Jid::as_str))
+            .add("sender", sender.map(Jid::bare_str));
+        event
+            .add("type", self.type_)
+            .add("message_id", self.id.as_deref().map(truncate_with_ellipsis));
     }
 }
 
@@ -514,8 +507,8 @@ fn session_event(topic: Topic, time: &str, session: &Jid, more: impl Fn(&mut Obj
     let mut event = start_event(topic, None, time, BASE_CAPACITY);
     let account = bare(session.as_str());
     event
-        .text("account", account)
-        .text("session", session.as_str());
+        .add("account", account)
+        .add("session", session.as_str());
     more(&mut event);
     Event {
         topic,
@@ -527,11 +520,7 @@ fn session_event(topic: Topic, time: &str, session: &Jid, more: impl Fn(&mut Obj
 /// Truncates a client-supplied string, which would otherwise make the event size unbounded.
 fn truncate(text: &str) -> &str {
     const MOST_BYTES: usize = 1_024;
-    let mut end = text.len().min(MOST_BYTES);
-    while !text.is_char_boundary(end) {
-        end -= 1;
-    }
-    text.get(..end).unwrap_or_default()
+    &text[..text.floor_char_boundary(MOST_BYTES)]
 }
 
 /// Truncates like `truncate` and appends an ellipsis, so that a truncated id is not mistaken for a

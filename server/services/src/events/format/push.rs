@@ -20,9 +20,9 @@ pub struct PushDetails {
 impl PushDetails {
     pub(super) fn write_fields(&self, event: &mut Object, with_body: bool) {
         write_kind(&self.kind, event);
-        event.text_or_null("stanza_id", self.stanza_id.as_deref());
+        event.add("stanza_id", self.stanza_id.as_deref());
         if with_body {
-            event.text_or_null("body", self.body.as_deref());
+            event.add("body", self.body.as_deref());
         }
     }
 }

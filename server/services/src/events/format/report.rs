@@ -9,7 +9,7 @@ use serde_json::json;
 use xmpp_core::BareJid;
 use xmpp_core::date::format_utc;
 
-use super::super::json::Members;
+use super::super::json::Object;
 use super::{BASE_CAPACITY, start_event};
 
 /// Returns the event for the outbox.
@@ -32,9 +32,9 @@ pub fn report_event(reporter: &BareJid, report: &Report) -> ReportEvent {
 pub(super) fn format(id: &str, event: &ReportEvent) -> Event {
     let capacity = BASE_CAPACITY + event.details.len();
     let mut form = start_event(Topic::Report, Some(id), &format_utc(event.time), capacity);
-    form.text("account", event.account.as_str());
-    if let Some(details) = Members::of_object(&event.details) {
-        form.members(&details);
+    form.add("account", event.account.as_str());
+    if let Some(details) = Object::from_json(&event.details) {
+        form.append(&details);
     }
     Event {
         topic: Topic::Report,

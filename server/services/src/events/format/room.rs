@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use xmpp_core::date::format_utc;
 use xmpp_core::{BareJid, Jid};
 
-use super::super::json::{Members, Object};
+use super::super::json::Object;
 use super::{BASE_CAPACITY, SCHEMA};
 
 /// The configuration of a room, by field name. It must not contain the room's password.
@@ -87,14 +87,14 @@ impl RoomChange<'_> {
 }
 
 pub(super) fn format(id: &str, event: &RoomEvent) -> Event {
-    let mut form = Object::new(BASE_CAPACITY + event.details.len());
-    form.number("schema", SCHEMA)
-        .text("event", &event.kind)
-        .text("id", id)
-        .text("time", &format_utc(event.time))
-        .text("room", event.room.as_str());
-    if let Some(details) = Members::of_object(&event.details) {
-        form.members(&details);
+    let mut form = Object::with_capacity(BASE_CAPACITY + event.details.len());
+    form.add("schema", SCHEMA)
+        .add("event", &event.kind)
+        .add("id", id)
+        .add("time", format_utc(event.time))
+        .add("room", event.room.as_str());
+    if let Some(details) = Object::from_json(&event.details) {
+        form.append(&details);
     }
     Event {
         topic: Topic::Room,
