@@ -585,7 +585,7 @@ impl Cluster for Member {
     }
 
     fn hears_leader(&self) -> bool {
-        self.status().has_quorum
+        self.inner.raft.has_quorum(&self.inner.settings)
     }
 
     fn set_condition(&self, condition: NodeCondition) {

@@ -199,7 +199,7 @@ impl Inner {
     /// Appends a record; runs on the leader.
     pub(super) async fn append_record(&self, from: NodeId, record: &[u8]) -> LeaderReply {
         // Without a quorum the entry would be in doubt. Refusing it gives its sender a clear error.
-        let is_isolated = !self.raft.status().has_quorum(&self.settings);
+        let is_isolated = !self.raft.has_quorum(&self.settings);
         if self.record_reader.is_none() || record.len() > RECORD_MAX_BYTES || is_isolated {
             return LeaderReply::NotLeader(None);
         }

@@ -20,8 +20,8 @@ pub enum Request {
 /// A request for a vote.
 #[derive(Debug, Clone)]
 pub struct Candidacy {
-    vote: Vote,
-    last_log_id: Option<LogId>,
+    pub vote: Vote,
+    pub last_log_id: Option<LogId>,
     /// Whether the leader has asked the candidate to take over.
     is_transfer: bool,
 }

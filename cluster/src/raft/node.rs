@@ -7,9 +7,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use openraft::async_runtime::watch::WatchReceiver;
 use openraft::errors::{ClientWriteError, InitializeError, RaftError};
 use openraft::storage::RaftLogStorage;
-use openraft::{ChangeMembers, Config, ReadPolicy, SnapshotPolicy};
+use openraft::{ChangeMembers, Config, RaftMetrics, ReadPolicy, SnapshotPolicy};
 use parking_lot::Mutex;
 use tokio::time::Instant;
 
@@ -136,7 +137,7 @@ pub(crate) struct RaftStatus {
 impl RaftStatus {
     /// Returns whether there was recent contact with a leader or, on the leader, with a quorum.
     pub fn has_quorum(&self, settings: &Settings) -> bool {
-        self.leader.is_some() && self.since_leader_contact < 2 * settings.election_max
+        self.leader.is_some() && is_recent(self.since_leader_contact, settings)
     }
 
     /// On the leader `own`, returns the other voter that has responded most recently.
@@ -258,7 +259,6 @@ impl RaftNode {
     /// Like [`RaftNode::read_index`], but sends nothing. Returns `None` unless the follower's request
     /// confirms this leader.
     pub async fn read_index_for(&self, follower: NodeId, last_leader: Leadership) -> Option<u64> {
-        use openraft::async_runtime::watch::WatchReceiver;
         let linearizer = self.raft.get_read_linearizer(ReadPolicy::LeaseRead).await;
         let read = *linearizer.ok()?.read_log_id().log_id();
         let watched = self.raft.server_metrics();
@@ -355,7 +355,6 @@ impl RaftNode {
     }
 
     pub fn leader(&self) -> Option<NodeId> {
-        use openraft::async_runtime::watch::WatchReceiver;
         self.raft
             .server_metrics()
             .borrow_watched()
@@ -364,7 +363,6 @@ impl RaftNode {
     }
 
     pub fn acknowledged_by(&self, node: NodeId) -> Option<u64> {
-        use openraft::async_runtime::watch::WatchReceiver;
         let watched = self.raft.metrics();
         let metrics = watched.borrow_watched();
         let matching = metrics.replication.as_ref()?.get(&u64::from(node.0))?;
@@ -372,24 +370,11 @@ impl RaftNode {
     }
 
     pub fn status(&self) -> RaftStatus {
-        use openraft::async_runtime::watch::WatchReceiver;
         let watched = self.raft.metrics();
         let metrics = watched.borrow_watched();
         let membership = metrics.membership_config.membership();
         let index = |id: Option<super::LogId>| id.map_or(0, |id| id.index);
         let last_contact = metrics.heartbeat.iter().flatten();
-        let acknowledged = metrics.last_quorum_acked.as_ref().map(tokio_instant);
-        let leads = metrics.current_leader == Some(metrics.id);
-        let since_leader_contact = match acknowledged.filter(|_| leads) {
-            // A sole voter is its own quorum, but the metric is updated only when another node
-            // responds.
-            _ if leads && membership.voter_ids().eq([metrics.id]) => Duration::ZERO,
-            Some(at) => {
-                let voters = membership.voter_ids().filter_map(to_node_id);
-                at.elapsed().max(self.slow.without_quorum_for(voters))
-            }
-            None => self.last_leader_contact.lock().elapsed(),
-        };
         let applied = index(metrics.last_applied);
         RaftStatus {
             leader: metrics.current_leader.and_then(to_node_id),
@@ -415,14 +400,36 @@ impl RaftNode {
                 .filter_map(|(id, at)| Some((to_node_id(*id)?, tokio_instant(at.as_ref()?))))
                 .map(|(id, at)| (id, self.slow.slow_since(id).unwrap_or(at)))
                 .collect(),
-            since_leader_contact,
+            since_leader_contact: self.since_leader_contact(&metrics),
             is_dead: metrics.running_state.is_err(),
+        }
+    }
+
+    /// Like [`RaftStatus::has_quorum`], without the cost of a whole status.
+    pub fn has_quorum(&self, settings: &Settings) -> bool {
+        let watched = self.raft.metrics();
+        let metrics = watched.borrow_watched();
+        metrics.current_leader.is_some() && is_recent(self.since_leader_contact(&metrics), settings)
+    }
+
+    fn since_leader_contact(&self, metrics: &RaftMetrics<Types>) -> Duration {
+        let membership = metrics.membership_config.membership();
+        let acknowledged = metrics.last_quorum_acked.as_ref().map(tokio_instant);
+        let leads = metrics.current_leader == Some(metrics.id);
+        match acknowledged.filter(|_| leads) {
+            // A sole voter is its own quorum, but the metric is updated only when another node
+            // responds.
+            _ if leads && membership.voter_ids().eq([metrics.id]) => Duration::ZERO,
+            Some(at) => {
+                let voters = membership.voter_ids().filter_map(to_node_id);
+                at.elapsed().max(self.slow.without_quorum_for(voters))
+            }
+            None => self.last_leader_contact.lock().elapsed(),
         }
     }
 
     /// Waits until the leader may have changed, or until `limit` expires.
     pub async fn wait_for_leader_change(&self, limit: Duration) {
-        use openraft::async_runtime::watch::WatchReceiver;
         let mut watched = self.raft.server_metrics();
         // The caller has already seen the current state.
         drop(watched.borrow_and_update());
@@ -520,6 +527,10 @@ fn propose_error(error: &WriteError) -> ProposeError {
 
 pub(super) fn to_node_id(id: u64) -> Option<NodeId> {
     u32::try_from(id).ok().map(NodeId)
+}
+
+fn is_recent(since_contact: Duration, settings: &Settings) -> bool {
+    since_contact < 2 * settings.election_max
 }
 
 fn tokio_instant(at: &openraft::alias::SerdeInstantOf<Types>) -> Instant {

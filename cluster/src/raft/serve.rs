@@ -4,7 +4,7 @@ use std::io::{self, Write};
 use std::sync::Arc;
 
 use openraft::async_runtime::watch::WatchReceiver;
-use openraft::raft::{AppendEntriesRequest, AppendError, TransferLeaderRequest};
+use openraft::raft::{AppendEntriesRequest, AppendError, TransferLeaderRequest, VoteRequest};
 use parking_lot::Mutex;
 
 use super::message::{AppendOutcome, Request, Response, SnapshotChunk};
@@ -110,15 +110,15 @@ pub async fn serve(
     from: NodeId,
     request: Request,
 ) -> Response {
-    let own_vote = || raft.server_metrics().borrow_watched().vote;
     match request {
         Request::Append(request) => append(raft, request).await,
-        Request::Vote(candidacy) => raft
-            .vote(candidacy.for_voter(own_vote()))
-            .await
-            .map_or(Response::Failed, Response::Vote),
+        Request::Vote(candidacy) => {
+            let own = raft.server_metrics().borrow_watched().vote;
+            let answer = raft.vote(candidacy.for_voter(own)).await;
+            answer.map_or(Response::Failed, Response::Vote)
+        }
         Request::PreVote(candidacy) => raft
-            .pre_vote(candidacy.for_voter(own_vote()))
+            .pre_vote(VoteRequest::new(candidacy.vote, candidacy.last_log_id))
             .await
             .map_or(Response::Failed, Response::Vote),
         Request::Snapshot(chunk) => handle_chunk(raft, incoming, from, chunk).await,

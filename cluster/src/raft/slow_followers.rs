@@ -44,14 +44,15 @@ impl SlowFollowers {
     /// Returns for how long slow followers have kept these voters from a quorum, beyond what is
     /// tolerated.
     pub fn without_quorum_for(&self, voters: impl Iterator<Item = NodeId>) -> Duration {
-        let delay = |id| {
-            self.slow_since(id)
-                .map_or(Duration::ZERO, |at| at.elapsed())
-        };
-        let mut delays: Vec<_> = voters.map(delay).collect();
-        delays.sort_unstable();
-        let of_quorum = delays.get(delays.len() / 2).copied().unwrap_or_default();
-        of_quorum.saturating_sub(TOLERATED)
+        let (all, mut count) = (self.0.lock(), 0_usize);
+        let mut slow: Vec<_> = voters
+            .inspect(|_| count += 1)
+            .filter_map(|id| all.get(&id)?.slow_since)
+            .collect();
+        slow.sort_unstable();
+        // The quorum was lost when half of the voters had become slow.
+        let lost = slow.get(count.saturating_sub(1) / 2);
+        lost.map_or_default(|at| at.elapsed().saturating_sub(TOLERATED))
     }
 
     pub fn slow_since(&self, id: NodeId) -> Option<Instant> {
