@@ -18,7 +18,8 @@ use std::fmt;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use aws_lc_rs::aead::{AES_256_GCM_SIV, Aad, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
-use aws_lc_rs::{hkdf, rand};
+use aws_lc_rs::hkdf;
+use meerkat_base::random::random_bytes;
 use rustls::server::ProducesTickets;
 
 /// The key rotation period. A key encrypts tickets for one period, and decrypts them for two.
@@ -47,7 +48,7 @@ impl Tickets {
     fn seal(&self, now: Duration, state: &[u8]) -> Option<Vec<u8>> {
         let period = period(now).to_be_bytes();
         let mut nonce = [0; NONCE_LEN];
-        rand::fill(&mut nonce).ok()?;
+        random_bytes(&mut nonce);
         let mut sealed = state.to_vec();
         self.key(period)?
             .seal_in_place_append_tag(

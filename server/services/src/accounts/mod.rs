@@ -23,7 +23,6 @@ use meerkat_router::Router;
 use meerkat_router::access::Denial;
 use meerkat_storage::{Account, StoreError, Write};
 use meerkat_telemetry::limit::LimitKind;
-use rand::Rng;
 use tokio::sync::Notify;
 use xmpp_core::BareJid;
 use xmpp_core::sasl::{BadPassword, PreparedPassword, ScramSecret};
@@ -434,7 +433,7 @@ impl AccountManager {
             time,
             // A client's cached roster version from an earlier account with this name must not
             // match.
-            roster_epoch: rand::rng().next_u64(),
+            roster_epoch: rand::random(),
         };
         // The cache also records missing accounts, so creation must invalidate it.
         let change = router.accounts().begin(std::slice::from_ref(jid)).await;

@@ -225,9 +225,7 @@ impl Uploads {
             Limit::None => None,
             Limit::AtMost(days) => Some(now.saturating_add(days.saturating_mul(DAY))),
         };
-        let mut chance = [0; BlobName::BYTES];
-        rand::fill(&mut chance);
-        let name = BlobName::new(chance);
+        let name = BlobName::new(rand::random());
         let file = UploadedFile {
             name: name.as_str().to_owned(),
             owner: Some(owner),
