@@ -13,6 +13,8 @@ pub const FASTENING: &str = "urn:xmpp:fasten:0";
 pub const RETRACTION_0: &str = "urn:xmpp:message-retract:0";
 /// Last Message Correction (XEP-0308).
 pub const CORRECTION: &str = "urn:xmpp:message-correct:0";
+/// The namespace of `<keep-unread/>`, which marks a message that implies no reading.
+pub const KEEP_UNREAD: &str = "urn:meerkat:inbox:0";
 /// Fallback Indication (XEP-0428).
 pub const FALLBACK: &str = "urn:xmpp:fallback:0";
 /// MUC Mention Notifications (XEP-0452).

@@ -8,11 +8,40 @@ use xmpp_core::{ChildRef, Element, Jid, Payload, Stanza, Type, ns};
 use super::recent::Key;
 use super::{RecentRemovals, qualified_id};
 use crate::session::Delivery;
-use crate::storable::{CORRECTION, FASTENING};
+use crate::storable::{CORRECTION, FASTENING, KEEP_UNREAD};
 use crate::{StanzaIds, forwarded};
 
 /// Flexible Offline Message Retrieval (XEP-0013).
 const FLEXIBLE_OFFLINE: &str = "http://jabber.org/protocol/offline";
+
+/// An element's name and namespace, and the attributes that it keeps.
+type KeptElement = (&'static str, &'static str, &'static [&'static str]);
+
+/// The elements that a tombstone keeps.
+pub const KEPT: &[KeptElement] = &[
+    // `LINKS` are these two.
+    ("origin-id", ns::STANZA_ID, &["id"]),
+    ("replace", CORRECTION, &["id"]),
+    // `STORED` also has these three.
+    ("occupant-id", ns::OCCUPANT_ID, &["id"]),
+    ("keep-unread", KEEP_UNREAD, &[]),
+    ("x", ns::MUC_USER, &[]),
+    // A delivery adds these.
+    ("stanza-id", ns::STANZA_ID, &["by", "id"]),
+    ("delay", ns::DELAY, &["from", "stamp"]),
+];
+const LINKS: &[KeptElement] = KEPT.split_at(2).0;
+const STORED: &[KeptElement] = KEPT.split_at(5).0;
+
+/// Returns the elements of a message that its tombstone in the store keeps.
+pub fn stored_elements(message: &Stanza) -> impl Iterator<Item = Element> {
+    first_of_each(message, STORED)
+}
+
+/// Returns the elements with which a sender links a message to its retries and other versions.
+pub fn links(message: &Stanza) -> impl Iterator<Item = Element> {
+    first_of_each(message, LINKS).filter(|link| link.attribute("id").is_some())
+}
 
 /// Returns the message with only the elements that identify it, followed by `retracted`.
 pub fn emptied(message: &Stanza, retracted: &Element) -> Stanza {
@@ -27,34 +56,31 @@ pub fn emptied(message: &Stanza, retracted: &Element) -> Stanza {
 
 /// Returns a stanza that is the same for a message, its retry and its tombstone.
 pub fn without_content(message: &Stanza) -> Stanza {
-    let link = |(name, namespace)| {
-        let id = message.payload.attribute_of(name, namespace, "id")?;
-        Some(Element::new(name, namespace).attr("id", id))
-    };
-    let links = [("origin-id", ns::STANZA_ID), ("replace", CORRECTION)].into_iter();
     let retracted = Element::new("retracted", ns::RETRACTION);
-    let kept: Vec<_> = links.filter_map(link).chain([retracted]).collect();
+    let kept: Vec<_> = links(message).chain([retracted]).collect();
     Stanza {
         payload: Payload::from_elements(&kept),
         ..message.clone()
     }
 }
 
+fn first_of_each(message: &Stanza, kept: &[KeptElement]) -> impl Iterator<Item = Element> {
+    kept.iter()
+        .filter_map(move |it| Some(stripped(&message.payload.get(it.0, it.1)?, it)))
+}
+
 fn remainder_of(child: &ChildRef, type_: Type) -> Option<Element> {
-    let attributes: &[&str] = match (child.ns, child.name) {
-        // The room has written this one.
-        (ns::MUC_USER, "x") if type_ == Type::Groupchat => return Some(child.element()),
-        (ns::MUC_USER, "x") => &[],
-        (ns::STANZA_ID, "stanza-id") => &["by", "id"],
-        (ns::STANZA_ID, "origin-id") | (CORRECTION, "replace") => &["id"],
-        (ns::OCCUPANT_ID, "occupant-id") => &["id"],
-        (ns::DELAY, "delay") => &["from", "stamp"],
-        _ => return None,
-    };
-    let whole = child.element();
+    // The room has written this one.
+    if type_ == Type::Groupchat && child.is("x", ns::MUC_USER) {
+        return Some(child.element());
+    }
+    let kept = KEPT.iter().find(|it| child.is(it.0, it.1))?;
+    Some(stripped(&child.element(), kept))
+}
+
+fn stripped(whole: &Element, (name, namespace, attributes): &KeptElement) -> Element {
     let copy = |kept: Element, name: &&str| kept.attr_opt(name, whole.attribute(name));
-    let empty = Element::new(child.name, child.ns);
-    Some(attributes.iter().fold(empty, copy))
+    attributes.iter().fold(Element::new(name, namespace), copy)
 }
 
 /// Returns the stanza that replaces a delivery's, if its message was removed.

@@ -1,12 +1,10 @@
 //! Messages that refer to an earlier message: corrections, retractions, reactions and read markers.
 
+use meerkat_router::removal::tombstone::KEPT;
 use meerkat_router::storable::RETRACTION_0;
-pub use meerkat_router::storable::{CORRECTION, FASTENING};
+pub use meerkat_router::storable::{CORRECTION, FASTENING, KEEP_UNREAD};
 use xmpp_core::{ChildRef, Element, Stanza, Type, ns};
 
-/// The namespace of `<keep-unread/>`, which marks a message that implies no reading. Its tombstone
-/// keeps the element.
-pub const KEEP_UNREAD: &str = "urn:meerkat:inbox:0";
 /// MongooseIM's variant of the older form, which names the message's stanza ID.
 pub const RETRACTION_BY_STANZA_ID: &str = "urn:esl:message-retract-by-stanza-id:0";
 /// A tombstone omits a longer ID, so that it cannot carry text in one.
@@ -135,16 +133,8 @@ pub fn is_tombstone(stanza: &Stanza) -> bool {
     let has_mark = |namespace| stanza.payload.has("retracted", namespace);
     // A sender can add the mark to other content, which must remain removable. A room removes a
     // message regardless of its mark.
-    let identifying = [
-        ns::STANZA_ID,
-        CORRECTION,
-        ns::OCCUPANT_ID,
-        ns::MUC_USER,
-        ns::DELAY,
-        KEEP_UNREAD,
-    ];
     let is_remainder = |child: ChildRef| {
-        identifying.contains(&child.ns)
+        KEPT.iter().any(|(_, namespace, _)| *namespace == child.ns)
             || TOMBSTONES.contains(&child.ns)
             || (child.ns == ns::REACTIONS && child.raw().ends_with(b"/>"))
     };

@@ -4,11 +4,12 @@ use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;
 
 use meerkat_router::removal::Removal;
+use meerkat_router::removal::tombstone::stored_elements;
 use meerkat_router::{Router, StanzaIds};
 use meerkat_storage::{MessageId, StoreError, Write};
 use xmpp_core::{BareJid, Element, Jid, Payload, Stanza, StanzaError, ns};
 
-use super::reference::{CORRECTION, KEEP_UNREAD, Reference, is_tombstone};
+use super::reference::{Reference, is_tombstone};
 use super::source::StoredEntry;
 
 /// Replaces versions with tombstones that have the mark `retracted`. Then it recalls the copies that
@@ -51,32 +52,13 @@ pub fn removed_error() -> StanzaError {
 
 /// Returns the payload of a tombstone: only the elements that identify the message.
 pub fn tombstone_payload(stanza: &Stanza, is_imported: bool) -> Payload {
-    let identifying = [
-        ("origin-id", ns::STANZA_ID),
-        ("replace", CORRECTION),
-        ("occupant-id", ns::OCCUPANT_ID),
-        ("keep-unread", KEEP_UNREAD),
-    ];
-    let kept = identifying.into_iter().filter_map(|(name, namespace)| {
-        let element = stanza.payload.get(name, namespace)?;
-        Some(Element::new(name, namespace).attr_opt("id", element.attribute("id")))
-    });
-    let private = stanza
-        .payload
-        .has_ns(ns::MUC_USER)
-        .then(|| Element::new("x", ns::MUC_USER));
     let former = is_imported
         .then(|| former_ids(stanza))
         .into_iter()
         .flatten();
     let reference = Reference::of(stanza).and_then(|reference| reference.remainder());
-    Payload::from_elements(
-        &kept
-            .chain(reference)
-            .chain(private)
-            .chain(former)
-            .collect::<Vec<_>>(),
-    )
+    let kept = stored_elements(stanza).chain(reference).chain(former);
+    Payload::from_elements(&Vec::from_iter(kept))
 }
 
 /// Returns the stanza IDs by either party, one of which owns the imported message.

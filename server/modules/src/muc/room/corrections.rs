@@ -4,7 +4,8 @@
 use std::collections::BTreeMap;
 
 use meerkat_router::StanzaIds;
-use meerkat_services::conversation::reference::{CORRECTION, KEEP_UNREAD, MAX_KEPT_ID_BYTES};
+use meerkat_router::removal::tombstone;
+use meerkat_services::conversation::reference::{KEEP_UNREAD, MAX_KEPT_ID_BYTES};
 use meerkat_services::conversation::{
     Author, Entry, EntryKind, ScanBudget, Timeline, removed_error,
 };
@@ -201,12 +202,12 @@ impl Room {
         let author = Author::in_room(from, &message.sender);
         let mut entry = Entry::of_any(message.mark.id(), message.time, &message.stanza, author);
         entry.former_id = StanzaIds::find(&message.stanza, &self.jid);
+        let is_short = |id: &str| id.len() <= MAX_KEPT_ID_BYTES;
+        let links: Vec<_> = tombstone::links(&message.stanza)
+            .filter(|link| link.attribute("id").is_some_and(is_short))
+            .collect();
         let payload = &mut message.stanza.payload;
         let is_retraction = payload.has_ns(ns::RETRACTION) && !payload.has("body", ns::CLIENT);
-        let links = [("origin-id", ns::STANZA_ID), ("replace", CORRECTION)].map(|(name, of)| {
-            let id = payload.attribute_of(name, of, "id");
-            Some(Element::new(name, of).attr("id", id.filter(|id| id.len() <= MAX_KEPT_ID_BYTES)?))
-        });
         payload.retain(|child| child.ns == ns::OCCUPANT_ID);
         if entry.keeps_unread {
             payload.push(&Element::new("keep-unread", KEEP_UNREAD));
@@ -216,7 +217,7 @@ impl Room {
         {
             payload.push(&remainder);
         }
-        links.iter().flatten().for_each(|link| payload.push(link));
+        links.iter().for_each(|link| payload.push(link));
         Version {
             emptied: message,
             is_retraction,
