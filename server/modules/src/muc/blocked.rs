@@ -12,7 +12,7 @@
 use std::sync::Arc;
 
 use meerkat_router::account_cache::AccountInfo;
-use meerkat_router::boundary::is_plain_retraction;
+use meerkat_router::boundary::{Authority, Boundary};
 use meerkat_router::session::Session;
 use meerkat_services::conversation::sender_in_room;
 use xmpp_core::{Jid, Stanza};
@@ -64,6 +64,6 @@ impl BlockedAuthors {
             && (self.account.denies_stanza(resource, stanza)
                 || (self.sees_real_jids
                     && self.account.hides_author(resource, sender)
-                    && !is_plain_retraction(stanza)))
+                    && Authority::of_room_message(stanza).is_subject_to(Boundary::BlockList)))
     }
 }

@@ -4,7 +4,7 @@ use xmpp_core::{Jid, Kind, Stanza, Type, ns};
 
 use super::AccountInfo;
 use super::privacy::Traffic;
-use crate::boundary::is_plain_retraction;
+use crate::boundary::{Authority, Boundary};
 use crate::forwarded;
 use crate::storable::FORWARDED_MENTIONS;
 
@@ -56,7 +56,8 @@ fn named_author(stanza: &Stanza) -> Option<Jid> {
     }
     if stanza.type_ == Type::Groupchat {
         let nick = stanza.from.as_ref()?.resource()?;
-        let is_named = nick.contains('@') && !is_plain_retraction(stanza);
+        let is_named = nick.contains('@')
+            && Authority::of_room_message(stanza).is_subject_to(Boundary::BlockList);
         return is_named.then(|| Jid::parse(nick).ok())?;
     }
     if let Some(x) = stanza.payload.get("x", ns::MUC_USER) {

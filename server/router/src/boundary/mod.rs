@@ -16,8 +16,6 @@
 mod operator_changes;
 
 use crate::hooks::{RoutedStanza, Sender};
-pub use operator_changes::is_plain_retraction;
-pub(crate) use operator_changes::may_be_operator_change;
 
 /// The party on whose authority a stanza is routed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

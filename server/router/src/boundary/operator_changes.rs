@@ -1,25 +1,39 @@
-//! Recognizes an operator's correction or removal by its form. A stanza has no authority once it is
-//! in a room's log or on another node, but block lists must not stop these there either.
+//! Infers from its form that a stanza is an operator's correction or removal. Neither a room's log
+//! nor the protocol between nodes records a stanza's authority.
 
 use xmpp_core::{Stanza, ns};
 
+use super::Authority;
 use crate::storable::{CORRECTION, ROOM_INTERNAL};
 
-/// Returns whether a saved message from another node may be an operator's change. That node has
-/// refused any other from a blocked JID, unless the block had not reached it yet.
-#[cold]
-pub(crate) fn may_be_operator_change(message: &Stanza) -> bool {
-    message.payload.has("retract", ns::RETRACTION) || message.payload.has("replace", CORRECTION)
-}
+impl Authority {
+    /// Infers the authority of a saved message that its recipient blocks. The sender's node has
+    /// refused it unless it is an operator's, or the block had not reached that node yet.
+    #[cold]
+    pub(crate) fn of_blocked_message(message: &Stanza) -> Authority {
+        if message.payload.has("retract", ns::RETRACTION) {
+            Authority::Removal
+        } else if message.payload.has("replace", CORRECTION) {
+            Authority::Correction
+        } else {
+            Authority::User
+        }
+    }
 
-/// Returns true for a retraction without any text. In MUC Light, an operator's removal has this form, and
-/// must reach a member who has reported and blocked the author.
-pub fn is_plain_retraction(stanza: &Stanza) -> bool {
-    stanza.payload.has("retract", ns::RETRACTION)
-        && stanza.payload.children().all(|child| match child.ns {
-            ns::RETRACTION | ns::STANZA_ID | ns::HINTS => child.raw().ends_with(b"/>"),
-            // The room writes these.
-            ns::OCCUPANT_ID | ns::MUC_USER | ns::DELAY | ROOM_INTERNAL => true,
-            _ => false,
-        })
+    /// Infers the authority of a room's message. In MUC Light, an operator's removal is a retraction
+    /// without any text.
+    pub fn of_room_message(message: &Stanza) -> Authority {
+        let is_removal = message.payload.has("retract", ns::RETRACTION)
+            && message.payload.children().all(|child| match child.ns {
+                ns::RETRACTION | ns::STANZA_ID | ns::HINTS => child.raw().ends_with(b"/>"),
+                // The room writes these.
+                ns::OCCUPANT_ID | ns::MUC_USER | ns::DELAY | ROOM_INTERNAL => true,
+                _ => false,
+            });
+        if is_removal {
+            Authority::Removal
+        } else {
+            Authority::User
+        }
+    }
 }

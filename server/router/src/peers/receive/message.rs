@@ -7,7 +7,7 @@ use xmpp_core::BareJid;
 
 use super::PeerReceiver;
 use crate::Router;
-use crate::boundary::may_be_operator_change;
+use crate::boundary::{Authority, Boundary};
 use crate::hooks::{Delivered, DeliveredSession, RecipientSide, SenderSide};
 use crate::peers::RemoteDelivery;
 use crate::session::{Delivery, PutResult, Session};
@@ -190,7 +190,7 @@ fn put(
     };
     let is_exempt = || {
         message.saved.is_some()
-            && may_be_operator_change(&message.sent)
+            && !Authority::of_blocked_message(&message.sent).is_subject_to(Boundary::BlockList)
             && !session.privacy_list_denies(&message.sent)
     };
     if session.denies(&message.sent) && !is_exempt() {
