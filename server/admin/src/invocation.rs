@@ -20,7 +20,7 @@ pub struct Invocation {
 impl Invocation {
     pub fn new(command: &AdminCommand) -> Invocation {
         // Serde wraps the arguments in one object for each word of the name.
-        let mut arguments = serde_json::to_value(command).unwrap_or_default();
+        let mut arguments = serde_json::to_value(command).expect("every argument is a JSON value");
         let mut name = String::new();
         while name.is_empty() || catalog::is_category(&name) {
             let Value::Object(object) = arguments.take() else {

@@ -110,9 +110,8 @@ fn finish(
         "Completed with errors"
     };
     let printed = if json {
-        let refused = serde_json::to_value(&imported.refused).unwrap_or_default();
         let mut result =
-            json!({ "status": status, "created": imported.created, "refused": refused });
+            json!({ "status": status, "created": imported.created, "refused": imported.refused });
         if !imported.without_keys.is_empty() {
             result["withoutKeys"] = json!(imported.without_keys);
         }

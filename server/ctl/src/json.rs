@@ -42,7 +42,7 @@ pub fn path(command: &AdminCommand) -> ResultPath {
     fn key(value: &Value) -> Option<(&String, &Value)> {
         value.as_object()?.iter().next()
     }
-    let value = serde_json::to_value(command).unwrap_or_default();
+    let value = serde_json::to_value(command).expect("every argument is a JSON value");
     let names = key(&value).and_then(|(category, inside)| Some((category, key(inside)?.0)));
     names.map_or_else(
         || ResultPath::new("", ""),

@@ -182,7 +182,7 @@ impl Import {
     /// Returns the totals of messages, bytes and entries, first as read from the source and then as
     /// stored.
     pub async fn message_sums(&mut self) -> Result<([i64; 3], [i64; 3]), StoreError> {
-        let sums: Result<(Vec<i64>, Vec<i64>), sqlx::Error> = sqlx::query_as(
+        sqlx::query_as(
             "SELECT ARRAY[messages, bytes, entries], ARRAY[
                  (SELECT count(*) FROM message),
                  (SELECT coalesce(sum(octet_length(stanza)), 0)::bigint FROM message),
@@ -190,10 +190,8 @@ impl Import {
              ] FROM meerkat_copy",
         )
         .fetch_one(&mut self.connection)
-        .await;
-        let (read, there) = sums.map_err(|error| self.options.context.error(&error))?;
-        let three = |sums: Vec<i64>| <[i64; 3]>::try_from(sums).unwrap_or_default();
-        Ok((three(read), three(there)))
+        .await
+        .map_err(|error| self.options.context.error(&error))
     }
 
     /// Advances the sequences so that no number is reused, and releases the database for use by

@@ -41,7 +41,7 @@ pub fn text(text: impl ToString) -> SqlValue {
 
 /// Returns a parameter that is a JSON array, for the dialect's `one_of` and `table_of`.
 pub fn list(texts: &[impl serde::Serialize]) -> SqlValue {
-    SqlValue::Text(serde_json::to_string(texts).unwrap_or_default())
+    SqlValue::Text(serde_json::to_string(texts).expect("the values are texts or numbers"))
 }
 
 /// A result row, whose columns are read in order. Except with [`SqlRow::optional`], NULL reads as 0

@@ -38,7 +38,8 @@ pub fn read(connection: &mut Connection, named: &ErrorContext) -> Result<Counts,
     let (tail, mut acknowledged) = StoredTail::read(&snapshot, indexed, named)?.replay();
 
     let mut messages = count(MESSAGES, params![0, indexed])?;
-    for (first, last) in unpack_ranges(&dead).unwrap_or_default() {
+    let corrupt = || named.damaged("the table progress is corrupt");
+    for (first, last) in unpack_ranges(&dead).ok_or_else(corrupt)? {
         messages -= count(MESSAGES, params![first as i64, indexed.min(last as i64)])?;
     }
     let mut waiting = count(ENTRIES, params![indexed])?;

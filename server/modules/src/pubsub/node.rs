@@ -263,7 +263,7 @@ impl Node {
 
     fn stored_config(&self) -> StoredConfig {
         StoredConfig {
-            json: serde_json::to_string(&*self.config).unwrap_or_default(),
+            json: serde_json::to_string(&*self.config).expect("its keys are strings"),
             sends_last: self.is_in_last_items(),
             expires: self.config.number(Field::ItemExpire) < u64::MAX,
         }

@@ -29,7 +29,7 @@ const STROKES: [&str; 10] = [
 /// Creates a challenge. Returns the digits, the form fields and the image (XEP-0231).
 pub fn challenge() -> (String, [Element; 2], Element) {
     let digits = format!("{:06}", random_range(0..1_000_000));
-    let picture = encode(&render(&digits)).unwrap_or_default();
+    let picture = encode(&render(&digits)).expect("the pixels fill the image");
     let id = format!("sha1+{}@bob.xmpp.org", hex::encode(Sha1::digest(&picture)));
     let media = Element::new("media", MEDIA)
         .attr("width", WIDTH.to_string())

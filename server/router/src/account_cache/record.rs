@@ -67,8 +67,7 @@ pub fn write(jid: &BareJid, info: Option<&AccountInfo>) -> Bytes {
         }
     });
     let record = Record { account };
-    // Serializing strings, numbers and lists cannot fail.
-    Bytes::from(serde_json::to_vec(&record).unwrap_or_default())
+    Bytes::from(serde_json::to_vec(&record).expect("the keys of all maps are strings"))
 }
 
 /// Parses a record. Returns `None` if it is malformed or belongs to another JID, and `Some(None)`

@@ -9,6 +9,7 @@ use meerkat_base::task::{JobBuilder, NextStep, StepResult, Worker};
 use meerkat_config::{CertificateField, NameSource};
 use meerkat_net::tls::{ClientCertificate, ClientTrust, ClientTrustError};
 use meerkat_router::access::{Credentials, Denial, SaltDigest};
+use meerkat_storage::StoreError;
 use tokio::sync::Notify;
 use xmpp_core::BareJid;
 
@@ -148,7 +149,7 @@ impl Worker<Access> for CertificateWatch {
             });
             (sessions, failure)
         });
-        let (ended, failure) = checked.await.unwrap_or_default();
+        let (ended, failure) = checked.await.map_err(|_| StoreError::server_stopped())?;
         self.tracker.record(failure.is_some());
         for session in ended {
             session.deny(Denial::CertificateEnded);

@@ -1,5 +1,6 @@
 //! The IPv6 networks that look public, but lie behind this machine's firewall.
 
+use std::io;
 use std::net::Ipv6Addr;
 
 use meerkat_config::Network;
@@ -20,9 +21,12 @@ struct Route<'a> {
 }
 
 /// Reads the routing table. The systemd unit forbids netlink.
-pub async fn read() -> Vec<Network> {
-    let table = tokio::fs::read_to_string("/proc/net/ipv6_route").await;
-    select(&table.unwrap_or_default())
+pub async fn read() -> io::Result<Vec<Network>> {
+    match tokio::fs::read_to_string("/proc/net/ipv6_route").await {
+        // The system has no IPv6, or is not Linux.
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(Vec::new()),
+        table => Ok(select(&table?)),
+    }
 }
 
 /// Selects the routes to this machine, and the LAN that it shares with its router.

@@ -169,8 +169,11 @@ impl Relay {
     async fn find_addresses(&self) {
         let former = self.turn.addresses.load_full();
         let config = self.turn.live.load_full();
-        let local_networks = local_networks::read().await;
-        self.state.lock().server.io.local_networks = local_networks;
+        match local_networks::read().await {
+            Ok(networks) => self.state.lock().server.io.local_networks = networks,
+            // The known networks stay protected, for example while no descriptor is free.
+            Err(error) => tracing::warn!(%error, "failed to read the IPv6 routing table"),
+        }
         // Configured addresses need not wait for a slow name server.
         if former.relay.is_empty() && !config.modules.turn.public_addresses.is_empty() {
             self.set_addresses(addresses::select(&config, Vec::new()));

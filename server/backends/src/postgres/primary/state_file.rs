@@ -78,7 +78,7 @@ impl Primary {
         };
         let write = move || {
             let _writing = WRITING.lock();
-            let json = serde_json::to_vec(&state).unwrap_or_default();
+            let json = serde_json::to_vec(&state).expect("the state has no map");
             atomic_file::write(&file, &json, 0o600).inspect_err(|error| {
                 tracing::warn!(file = %file.display(), %error, "failed to record which database this node uses");
             })

@@ -129,6 +129,17 @@ async fn pending_deletions_resume_after_a_crash() {
 }
 
 #[tokio::test]
+async fn status_reports_corrupt_pending_deletions() {
+    let place = TestDir::new();
+    place.open().await.close().await;
+    place.sql("UPDATE progress SET dead = x'ff'").await;
+    let Err(error) = tools::status(&Options::new(place.path())).await else {
+        panic!("the status counts the deleted messages");
+    };
+    assert!(error.to_string().contains("progress is corrupt"), "{error}");
+}
+
+#[tokio::test]
 async fn account_removal_resumes_after_a_crash() {
     let place = TestDir::new();
     let store = place.open().await;
