@@ -2,6 +2,7 @@
 //! in any order.
 
 use std::io;
+use std::mem::DropGuard;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -106,23 +107,6 @@ impl RequestClient {
     }
 }
 
-/// Removes a request from the pending map when its caller stops waiting.
-struct PendingRequestGuard {
-    peer_link: Arc<PeerLink>,
-    number: u64,
-}
-
-impl Drop for PendingRequestGuard {
-    fn drop(&mut self) {
-        self.peer_link
-            .requests
-            .pending
-            .lock()
-            .replies
-            .remove(&self.number);
-    }
-}
-
 pub async fn send_request(
     peer_link: Arc<PeerLink>,
     request: Bytes,
@@ -130,7 +114,10 @@ pub async fn send_request(
 ) -> Result<Bytes, TransportError> {
     let (number, reply) = peer_link.requests.enqueue(&request)?;
     drop(request);
-    let _slot = PendingRequestGuard { peer_link, number };
+    // The caller may stop waiting.
+    let _slot = DropGuard::new(peer_link, |link| {
+        link.requests.pending.lock().replies.remove(&number);
+    });
     match tokio::time::timeout(limit, reply).await {
         Ok(Ok(answer)) => answer,
         Ok(Err(_)) | Err(_) => Err(TransportError::TimedOut),

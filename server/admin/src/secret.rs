@@ -2,6 +2,7 @@
 
 use std::cell::Cell;
 use std::fmt;
+use std::mem::DropGuard;
 
 use serde::{Deserialize, Serialize, Serializer};
 use serde_json::Value;
@@ -61,16 +62,8 @@ pub fn without_secrets(result: &impl Serialize) -> Value {
 
 /// Calls `serialize` with every [`SecretField`] empty.
 pub fn hide<T>(serialize: impl FnOnce() -> T) -> T {
-    /// A panic must not empty the secrets of this thread's later results.
-    struct Restore(bool);
-
-    impl Drop for Restore {
-        fn drop(&mut self) {
-            IS_HIDDEN.set(self.0);
-        }
-    }
-
-    let _restore = Restore(IS_HIDDEN.replace(true));
+    // A panic must not empty the secrets of this thread's later results.
+    let _restore = DropGuard::new(IS_HIDDEN.replace(true), |former| IS_HIDDEN.set(former));
     serialize()
 }
 

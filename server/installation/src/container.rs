@@ -8,9 +8,8 @@ pub fn is_main_program(program: &str) -> bool {
     let command = String::from_utf8_lossy(&command);
     let words: Vec<&str> = command.split('\0').collect();
     let wrapped = words
-        .windows(2)
-        .filter(|pair| pair[0] == "--")
-        .map(|pair| &pair[1]);
+        .array_windows()
+        .filter_map(|[word, next]| (*word == "--").then_some(next));
     let mut programs = words.iter().take(3).chain(wrapped);
     programs.any(|word| word.rsplit('/').next() == Some(program))
 }

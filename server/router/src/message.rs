@@ -99,8 +99,8 @@ impl Router {
             .get(to.domain())
             .is_none_or(|d| d.save == Save::Always)
             || entries
-                .windows(2)
-                .any(|two| two[0].session.node != two[1].session.node)
+                .array_windows()
+                .any(|[one, next]| one.session.node != next.session.node)
     }
 
     /// Finishes a message that its recipient will not receive. It is still saved in the sender's

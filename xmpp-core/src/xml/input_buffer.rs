@@ -28,11 +28,7 @@ impl InputBuffer {
     /// Returns at most `max` bytes, starting at the current frame.
     pub fn frame_on(&self, max: usize) -> &str {
         let text = self.text.get(self.frame_at..).unwrap_or_default();
-        if text.len() <= max {
-            return text;
-        }
-        let end = (0..=max).rev().find(|end| text.is_char_boundary(*end));
-        text.get(..end.unwrap_or_default()).unwrap_or_default()
+        &text[..text.floor_char_boundary(max)]
     }
 
     pub fn unscanned(&self) -> &str {

@@ -15,6 +15,7 @@ mod policy;
 mod record;
 
 use std::collections::HashSet;
+use std::mem::DropGuard;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -44,8 +45,6 @@ const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// The keys of the commands that are running on this node.
 #[derive(Default)]
 pub(crate) struct RunningKeys(Mutex<HashSet<KeyHash>>);
-
-struct RunningKey<'a>(&'a RunningKeys, KeyHash);
 
 impl Admin {
     /// Runs a command, unless it has already succeeded with this key.
@@ -216,18 +215,14 @@ async fn replay(first: Progress, output: &mut dyn Output) -> Result<Completion, 
 impl RunningKeys {
     /// Waits for the key's other requests on this node. The store would reject both messages if they
     /// shared a commit.
-    async fn enter(&self, hash: KeyHash) -> Result<RunningKey<'_>, Refusal> {
+    async fn enter(&self, hash: KeyHash) -> Result<impl Sized, Refusal> {
         let started = Instant::now();
         while !self.0.lock().insert(hash) {
             pause_for_other_attempt(started).await?;
         }
-        Ok(RunningKey(self, hash))
-    }
-}
-
-impl Drop for RunningKey<'_> {
-    fn drop(&mut self) {
-        self.0.0.lock().remove(&self.1);
+        Ok(DropGuard::new(self, move |all| {
+            _ = all.0.lock().remove(&hash)
+        }))
     }
 }
 

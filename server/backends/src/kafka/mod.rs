@@ -20,6 +20,7 @@ mod options;
 mod renewal;
 mod token;
 
+use std::mem::DropGuard;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::sync::atomic::Ordering::Relaxed;
@@ -225,10 +226,11 @@ impl Kafka {
             .map_err(|error| PublishError::Setup(error.into()))?;
         // If this future is cancelled, the producer is dropped too. Its queued events must not
         // arrive after those that another node sends in the meantime.
-        let mut cancel_guard = CancelGuard {
-            kafka: self,
-            done: false,
-        };
+        let on_cancel = DropGuard::new(self, |kafka| {
+            kafka.window.abandon();
+            let producer = kafka.durable.lock().take();
+            kafka.drop_in_background(producer);
+        });
         let window = self.window.begin(batch.len());
         let mut failures = Vec::new();
         let mut too_large = Vec::new();
@@ -270,7 +272,7 @@ impl Kafka {
         let cause = root_cause(failures, &producer);
         let rejection = cause.map(|(place, error)| self.rejection(batch.event(place), error));
         too_large.into_iter().for_each(|place| batch.skip(place));
-        cancel_guard.done = true;
+        DropGuard::dismiss(on_cancel);
         match rejection {
             None => {
                 self.one_by_one.store(false, Relaxed);
@@ -307,21 +309,6 @@ fn root_cause(
             Some((place, KafkaError::MessageProduction(code)))
         }
         _ => Some((place, error)),
-    }
-}
-
-struct CancelGuard<'k> {
-    kafka: &'k Kafka,
-    done: bool,
-}
-
-impl Drop for CancelGuard<'_> {
-    fn drop(&mut self) {
-        if !self.done {
-            self.kafka.window.abandon();
-            let producer = self.kafka.durable.lock().take();
-            self.kafka.drop_in_background(producer);
-        }
     }
 }
 

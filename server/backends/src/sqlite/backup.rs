@@ -2,6 +2,7 @@
 //! after a restore.
 
 use std::io::ErrorKind;
+use std::mem::DropGuard;
 use std::path::Path;
 use std::pin::pin;
 use std::sync::Arc;
@@ -72,8 +73,11 @@ pub async fn copy(from: &Options, to: &Path) -> Result<(), StoreError> {
     let created = private.open(to).await.map(drop);
     created.map_err(|error| StoreError::Unavailable(format!("{}: {error}", to.display())))?;
     let of_copy = ErrorContext::new(to, from.watch.clone());
-    let interrupt = InterruptOnDrop::default();
-    let handle = interrupt.0.clone();
+    let handle = Arc::<Mutex<Option<InterruptHandle>>>::default();
+    // An abandoned reader would keep a stopping server from checkpointing its WAL.
+    let _interrupt = DropGuard::new(handle.clone(), |handle| {
+        handle.lock().iter().for_each(InterruptHandle::interrupt);
+    });
     let mut copying = pin!(on_thread(from, move |from, named| {
         let connection = read(from, named)?;
         *handle.lock() = Some(connection.interrupt_handle());
@@ -86,19 +90,6 @@ pub async fn copy(from: &Options, to: &Path) -> Result<(), StoreError> {
         tokio::select! {
             copied = &mut copying => return copied.map(drop),
             () = sleep(POLL_EVERY) => synced = sync_if_grown(to, synced).await?,
-        }
-    }
-}
-
-/// Aborts a statement of another thread. An abandoned reader would keep a stopping server from
-/// checkpointing its WAL.
-#[derive(Default)]
-struct InterruptOnDrop(Arc<Mutex<Option<InterruptHandle>>>);
-
-impl Drop for InterruptOnDrop {
-    fn drop(&mut self) {
-        if let Some(handle) = self.0.lock().take() {
-            handle.interrupt();
         }
     }
 }

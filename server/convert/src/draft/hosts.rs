@@ -213,7 +213,7 @@ fn take_overrides<'a>(key: &str, values: &mut HostValues<'a>) -> Overrides<'a> {
 }
 
 pub(super) fn are_equal(values: &HostValues<'_>) -> bool {
-    values.windows(2).all(|pair| pair[0].1 == pair[1].1)
+    values.array_windows().all(|[one, next]| one.1 == next.1)
 }
 
 /// For a key whose value no other domain may inherit. That of a host type has to be shared.

@@ -91,8 +91,8 @@ fn input(query: &Element) -> Result<String, IllFormed> {
         .collect::<Result<Vec<Form>, _>>()?;
     forms.sort_unstable();
     if forms
-        .windows(2)
-        .any(|pair| pair[0].form_type == pair[1].form_type)
+        .array_windows()
+        .any(|[one, next]| one.form_type == next.form_type)
     {
         return Err(IllFormed::AmbiguousForm);
     }
@@ -134,7 +134,7 @@ fn form(x: &Element) -> Result<Option<Form>, IllFormed> {
             fields.push((var.to_owned(), values));
             continue;
         }
-        if values.windows(2).any(|pair| pair[0] != pair[1]) || form_type.is_some() {
+        if values.array_windows().any(|[one, next]| one != next) || form_type.is_some() {
             return Err(IllFormed::AmbiguousForm);
         }
         let hidden = field.attribute("type") == Some("hidden");
@@ -147,7 +147,7 @@ fn form(x: &Element) -> Result<Option<Form>, IllFormed> {
 }
 
 fn has_repetition<T: PartialEq>(sorted: &[T]) -> bool {
-    sorted.windows(2).any(|pair| pair[0] == pair[1])
+    sorted.array_windows().any(|[one, next]| one == next)
 }
 
 #[cfg(test)]

@@ -70,7 +70,6 @@ pub use server_runtime::on_server_runtime;
 pub use session_details::{
     DESCRIBE_BATCH_SIZE, DetailsLookup, KickResult, RemoteDetails, SessionDetails,
 };
-pub use session_handover::Adoption;
 pub use session_presence::{PresenceChange, PresenceOutcome, SessionStatus};
 pub use session_transfer::ReceivedSession;
 pub(crate) use state::PeerState;

@@ -1,6 +1,8 @@
 //! The handover of a hibernating session: a transfer that its node requests, and not its client
 //! (delivery: invisible-restart). A client that resumes meanwhile waits for the outcome.
 
+use std::mem::DropGuard;
+
 use ahash::HashSet;
 use cluster::NodeId;
 use parking_lot::Mutex;
@@ -15,18 +17,6 @@ use super::{Drain, Peers, Readiness};
 /// resumption IDs.
 #[derive(Default)]
 pub struct Adoptions(Mutex<HashSet<(u32, u64)>>);
-
-/// A handover to this node, which ends when this is dropped.
-pub struct Adoption<'a> {
-    all: &'a Adoptions,
-    key: (u32, u64),
-}
-
-impl Drop for Adoption<'_> {
-    fn drop(&mut self) {
-        self.all.0.lock().remove(&self.key);
-    }
-}
 
 impl<'a> Peers<'a> {
     /// Returns the other nodes to which clients and sessions can move. Without a quorum there are
@@ -47,11 +37,12 @@ impl<'a> Peers<'a> {
         if ready.is_empty() { silent } else { ready }
     }
 
-    /// Records that a session is being handed over to this node. Returns `None` if it already is.
-    pub fn begin_adoption(self, id: &SmId) -> Option<Adoption<'a>> {
+    /// Records that a session is being handed over to this node, until the result is dropped. Returns
+    /// `None` if it already is.
+    pub fn begin_adoption(self, id: &SmId) -> Option<impl Sized + use<'a>> {
         let (all, key) = (&self.state().adoptions, (id.node(), id.number()));
         let is_new = all.0.lock().insert(key);
-        is_new.then(|| Adoption { all, key })
+        is_new.then(|| DropGuard::new(all, move |all| _ = all.0.lock().remove(&key)))
     }
 
     /// Waits a limited time while the session is being handed over to or from this node. Meanwhile

@@ -1,9 +1,10 @@
 //! Runs password hashing, which takes milliseconds per password, on blocking threads with limited
 //! concurrency.
 
+use std::mem::DropGuard;
 use std::panic::resume_unwind;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
 use tokio::sync::Semaphore;
 
@@ -39,7 +40,10 @@ impl HashingPool {
         let permit = match self.threads.clone().try_acquire_owned() {
             Ok(permit) => permit,
             Err(_) => {
-                let _slot = QueueSlot::take(&self.waiting, self.waiting_max)?;
+                let next = |count: usize| (count < self.waiting_max).then_some(count + 1);
+                let entered = self.waiting.try_update(Relaxed, Relaxed, next);
+                entered.map_err(|_| HashingQueueFull)?;
+                let _slot = DropGuard::new(&self.waiting, |it| _ = it.fetch_sub(1, Relaxed));
                 self.threads
                     .clone()
                     .acquire_owned()
@@ -62,26 +66,7 @@ impl HashingPool {
 
     /// Returns the number of queued jobs.
     pub fn waiting(&self) -> usize {
-        self.waiting.load(Ordering::Relaxed)
-    }
-}
-
-/// A slot in the queue, released on drop.
-struct QueueSlot<'a>(&'a AtomicUsize);
-
-impl<'a> QueueSlot<'a> {
-    fn take(waiting: &'a AtomicUsize, max: usize) -> Result<QueueSlot<'a>, HashingQueueFull> {
-        let next = |count: usize| (count < max).then_some(count + 1);
-        waiting
-            .try_update(Ordering::Relaxed, Ordering::Relaxed, next)
-            .map(|_| QueueSlot(waiting))
-            .map_err(|_| HashingQueueFull)
-    }
-}
-
-impl Drop for QueueSlot<'_> {
-    fn drop(&mut self) {
-        self.0.fetch_sub(1, Ordering::Relaxed);
+        self.waiting.load(Relaxed)
     }
 }
 

@@ -7,6 +7,7 @@
 mod session;
 
 use std::future::ready;
+use std::mem::DropGuard;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -44,9 +45,6 @@ pub(super) struct BoshSessions {
     /// number.
     relayed: Mutex<HashMap<u64, oneshot::Sender<String>>>,
 }
-
-/// Unregisters a relayed request when dropped, even if the client disconnects.
-struct Relay<'a>(&'a BoshSessions, u64);
 
 /// Passes a request to the node that has its session.
 const RELAY_REQUEST: NodeCommand<RelayedRequest, bool> = NodeCommand::new("boshRequest");
@@ -258,13 +256,15 @@ impl C2s {
     async fn relay(&self, node: NodeId, body: String, is_encrypted: bool) -> String {
         let router = &self.router;
         let (waiting, mut answer) = oneshot::channel();
-        let relay = Relay(&self.bosh, router.cluster().next_session().number);
+        let (relayed, number) = (&self.bosh.relayed, router.cluster().next_session().number);
         let is_up = || router.cluster().nodes().contains(&node);
-        self.bosh.relayed.lock().insert(relay.1, waiting);
+        relayed.lock().insert(number, waiting);
+        // The client may disconnect, which cancels this future.
+        let _entry = DropGuard::new(number, |number| _ = relayed.lock().remove(&number));
         let own = router.clone();
         let request = RelayedRequest {
             from: router.node().0,
-            number: relay.1,
+            number,
             body,
             is_encrypted,
         };
@@ -307,12 +307,6 @@ impl BoshSessions {
         {
             let _ = request.reply.send(TRY_AGAIN.to_owned());
         }
-    }
-}
-
-impl Drop for Relay<'_> {
-    fn drop(&mut self) {
-        self.0.relayed.lock().remove(&self.1);
     }
 }
 
