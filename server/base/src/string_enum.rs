@@ -1,6 +1,7 @@
 //! Enums whose variants are written as fixed strings.
 
 /// Declares an enum with a string for each variant, and implements `Display` and `FromStr` for it.
+/// The variants are ordered as declared.
 #[macro_export]
 macro_rules! string_enum {
     (
@@ -10,7 +11,7 @@ macro_rules! string_enum {
         }
     ) => {
         $(#[doc = $about])+
-        #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+        #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
         pub enum $Name {
             $(
                 $(#[doc = $doc])*

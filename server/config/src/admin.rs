@@ -140,6 +140,6 @@ words! {
 impl AdminRole {
     /// Returns whether this role has all rights of `other`.
     pub fn includes(self, other: AdminRole) -> bool {
-        self as u8 >= other as u8
+        self >= other
     }
 }

@@ -43,7 +43,6 @@ impl Config {
         let general = self.modules.reach.level;
         let own = self.domain.iter().find(|own| own.name.as_str() == domain);
         let own = own.and_then(|own| own.modules.reach.level);
-        own.filter(|own| *own as u8 > general as u8)
-            .unwrap_or(general)
+        own.map_or(general, |own| own.max(general))
     }
 }

@@ -154,13 +154,10 @@ impl DomainGroups {
         let strictest = |everyone: bool| {
             let groups = self.groups.values().filter(|it| it.everyone == everyone);
             let levels = groups.filter_map(|it| it.reach);
-            levels
-                .chain([config.reach_level(domain)])
-                .map(|it| it as u8)
-                .max()
+            levels.chain([config.reach_level(domain)]).max()
         };
         let mut others = config.general.hosts.iter().map(|host| host.as_str());
-        let is_tenant = strictest(true) >= Some(ReachLevel::Domain as u8)
+        let is_tenant = strictest(true) >= Some(ReachLevel::Domain)
             && others.any(|it| it != domain && !config.allows_anonymous(it));
         config.modules.register.networks.is_empty()
             && (is_tenant || strictest(false) > strictest(true))
