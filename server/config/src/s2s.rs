@@ -214,8 +214,7 @@ impl Config {
             !self.modules.reach.except.is_empty()
                 || own.is_some_and(|own| own.modules.reach.except.is_some())
         };
-        domain != "localhost"
-            && !domain.ends_with(".localhost")
+        !crate::is_localhost_name(domain)
             && self.has_federation()
             && (self.reach_level(domain) == ReachLevel::All || has_exceptions())
     }

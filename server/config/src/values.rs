@@ -52,6 +52,11 @@ impl<'a, T> IntoIterator for &'a Tables<T> {
     }
 }
 
+/// Returns whether a name in lower case is `localhost` or one below it (RFC 6761 section 6.3).
+pub fn is_localhost_name(name: &str) -> bool {
+    name.rsplit('.').next() == Some("localhost")
+}
+
 /// A domain name, normalised according to RFC 7622 section 3.2, so that it can be compared byte by
 /// byte.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]

@@ -4,7 +4,7 @@
 use std::net::IpAddr;
 
 use meerkat_base::finding::{Finding, Level};
-use meerkat_config::{Config, Environment, S2sTls, TlsMode};
+use meerkat_config::{Config, Environment, S2sTls, TlsMode, is_localhost_name};
 use meerkat_net::dns::{Dns, DnsError};
 
 /// The client port that is used without an SRV record (RFC 6120 section 3.2.2).
@@ -53,9 +53,7 @@ pub fn is_local_name(host: &str) -> bool {
 
 /// Returns whether a host is a loopback name (RFC 6761 section 6.3) or a loopback address.
 pub fn is_loopback_name(host: &str) -> bool {
-    host == "localhost"
-        || host.ends_with(".localhost")
-        || literal_address(host).is_some_and(|ip| ip.is_loopback())
+    is_localhost_name(host) || literal_address(host).is_some_and(|ip| ip.is_loopback())
 }
 
 fn literal_address(host: &str) -> Option<IpAddr> {

@@ -3,7 +3,7 @@
 
 use meerkat_config::{
     AdminService, AuthBackend, ClientCertificates, Config, Domain, HttpListener, HttpTls,
-    Mechanism, NameSource, ReachLevel, TlsMode, is_local_host,
+    Mechanism, NameSource, ReachLevel, TlsMode, is_local_host, is_localhost_name,
 };
 use meerkat_net::dns::is_public;
 use meerkat_net::tls::{CertificateErrorKind, is_public_name, names_domain, pem};
@@ -86,7 +86,7 @@ fn certificate_gap(config: &Config) -> Option<Gap> {
     }
     let is_covered = |host: &Domain| {
         is_local_host(host)
-            || host.ends_with(".localhost")
+            || is_localhost_name(host)
             || (config.tls.acme.enabled && is_public_name(host))
             || leaves.iter().any(|leaf| names_domain(leaf, host))
     };

@@ -16,6 +16,7 @@ use aws_smithy_runtime_api::client::http::{
 };
 use aws_smithy_runtime_api::client::orchestrator::{HttpRequest, HttpResponse};
 use aws_smithy_runtime_api::client::result::ConnectorError;
+use meerkat_config::is_localhost_name;
 use meerkat_net::http_client::streaming::StreamingClient;
 use meerkat_net::tls::{ServerVerifier, TrustedCas};
 
@@ -77,7 +78,7 @@ struct Resolver;
 impl ResolveDns for Resolver {
     fn resolve_dns<'a>(&'a self, name: &'a str) -> DnsFuture<'a> {
         let bare = name.trim_end_matches('.').to_ascii_lowercase();
-        if bare == "localhost" || bare.ends_with(".localhost") {
+        if is_localhost_name(&bare) {
             return DnsFuture::ready(Ok(vec![
                 Ipv4Addr::LOCALHOST.into(),
                 Ipv6Addr::LOCALHOST.into(),

@@ -33,7 +33,7 @@ use arc_swap::ArcSwap;
 use aws_lc_rs::hmac;
 use meerkat_base::percent;
 use meerkat_base::time::{Clock, DAY, Millis};
-use meerkat_config::{Config, Limit};
+use meerkat_config::{Config, Limit, is_localhost_name};
 use meerkat_net::local_origin::LocalOrigin;
 use meerkat_storage::jobs::expiry_clock::ExpiryClock;
 use meerkat_storage::*;
@@ -422,7 +422,7 @@ impl Uploads {
         let config = self.config.load();
         let is_configured =
             config.upload_url(domain).is_some() || config.general.http_url.is_some();
-        if is_configured || !(domain == "localhost" || domain.ends_with(".localhost")) {
+        if is_configured || !is_localhost_name(domain) {
             return slot;
         }
         let base = self.public_url.load().base(None, domain) + "/upload/";
