@@ -32,7 +32,7 @@ use crate::devices::{Device, Devices, push};
 use crate::invites::Invites;
 use crate::uploads::Uploads;
 pub use certificates::WatchedTrust;
-pub(crate) use check::collection as account_items;
+pub(crate) use check::collection;
 pub use clients::{AccountClients, Revocation};
 pub use holdings::Ended;
 use sign_in::IssuedCredential;
@@ -239,7 +239,7 @@ impl Access {
             return Ok(!has_certificates && !self.directory.is_external(&account.jid));
         }
         let count = |count: &mut Option<u32>| *count = Some(count.unwrap_or(0).saturating_add(1));
-        let items = check::collection(&router, account.number);
+        let items = collection(&router, account.number);
         items.update(check::RECOVERIES, count).await.map(|()| true)
     }
 

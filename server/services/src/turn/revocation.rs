@@ -7,7 +7,7 @@ use meerkat_router::session::Session;
 use meerkat_storage::{AccountNumber, StoreError};
 use serde::{Deserialize, Serialize};
 
-use crate::access::account_items;
+use crate::access;
 
 const KEY: &str = "turn";
 
@@ -49,7 +49,7 @@ pub(crate) async fn revoke(
     kept: Option<&Session>,
 ) -> Result<(), StoreError> {
     let stamp = Some(Stamp::now(router, kept));
-    let items = account_items(router, account);
+    let items = access::collection(router, account);
     items.update(KEY, |stored| *stored = stamp).await
 }
 
@@ -58,7 +58,9 @@ pub(super) async fn is_revoked(
     account: AccountNumber,
     issued: Stamp,
 ) -> Result<bool, StoreError> {
-    let revoked = account_items(router, account).read::<Stamp>(KEY).await?;
+    let revoked = access::collection(router, account)
+        .read::<Stamp>(KEY)
+        .await?;
     Ok(revoked.is_some_and(|revoked| {
         let is_kept = revoked.session.is_some() && revoked.session == issued.session;
         issued.time <= revoked.time && !is_kept
