@@ -52,9 +52,10 @@ impl Fixture {
 
     pub async fn create(&self, name: &str) -> BareJid {
         let jid = BareJid::parse(&format!("{name}@localhost")).expect("an address");
-        self.nodes[0]
-            .directory
-            .create(&jid, PASSWORD)
+        let directory = &self.nodes[0].directory;
+        let secrets = directory.prepare_assigned(&jid, PASSWORD).await;
+        directory
+            .insert(&jid, secrets.expect("an unused name"))
             .await
             .expect("creates");
         jid

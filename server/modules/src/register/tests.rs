@@ -278,13 +278,11 @@ async fn registered_user_gets_registered_element() {
 async fn a_password_is_changed_by_its_owner() {
     let server = open().await;
     server
-        .directory
-        .create(&jid("romeo@example.com"), "wherefore")
+        .create_account(&jid("romeo@example.com"), "wherefore")
         .await
         .expect("account created");
     server
-        .directory
-        .create(&jid("juliet@example.com"), "art thou")
+        .create_account(&jid("juliet@example.com"), "art thou")
         .await
         .expect("account created");
     let mut romeo = server.bind("romeo@example.com/orchard").await;

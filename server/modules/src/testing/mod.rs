@@ -22,8 +22,8 @@ use meerkat_router::hooks::registry::ModuleRegistry;
 use meerkat_router::session::{ClientConnection, End, MailboxBounds, Session};
 use meerkat_router::{Domains, Handled, Router, RouterParts, StanzaIds};
 use meerkat_services::access::Access;
-use meerkat_services::accounts::AccountManager;
 use meerkat_services::accounts::hashing::HashingPool;
+use meerkat_services::accounts::{AccountError, AccountManager};
 use meerkat_services::bytestreams::Proxy;
 use meerkat_services::devices::{Devices, TokenKey};
 use meerkat_services::groups::Groups;
@@ -208,6 +208,12 @@ impl TestServer {
             access,
             live,
         }
+    }
+
+    /// Creates an account with a password.
+    pub async fn create_account(&self, jid: &BareJid, password: &str) -> Result<(), AccountError> {
+        let secrets = self.directory.prepare_assigned(jid, password).await?;
+        self.directory.insert(jid, secrets).await
     }
 
     /// Returns the account's number, creating the account if it does not exist.

@@ -21,8 +21,7 @@ async fn password_is_checked_and_can_be_changed() {
         .expect("valid JID");
     assert_eq!(romeo, jid("romeo@example.com"));
     server
-        .directory
-        .create(&romeo, "wherefore")
+        .create_account(&romeo, "wherefore")
         .await
         .expect("account created");
     assert_eq!(
@@ -48,7 +47,7 @@ async fn password_is_checked_and_can_be_changed() {
         Ok(true)
     );
     assert_eq!(
-        server.directory.create(&romeo, "again").await,
+        server.create_account(&romeo, "again").await,
         Err(AccountError::Exists(romeo))
     );
 }
@@ -58,8 +57,7 @@ async fn salts_and_roster_epochs_are_unique() {
     let server = TestServer::new().await;
     for name in ["romeo@example.com", "juliet@example.com"] {
         server
-            .directory
-            .create(&jid(name), "one password")
+            .create_account(&jid(name), "one password")
             .await
             .expect("account created");
     }
@@ -113,8 +111,7 @@ async fn credentials_are_stored_for_the_configured_mechanisms() {
     })
     .await;
     server
-        .directory
-        .create(&jid("romeo@example.com"), "wherefore")
+        .create_account(&jid("romeo@example.com"), "wherefore")
         .await
         .expect("account created");
     let secrets = server
@@ -146,8 +143,7 @@ async fn password_is_accepted_with_and_without_saslprep() {
     let server = TestServer::new().await;
     let romeo = jid("romeo@example.com");
     server
-        .directory
-        .create(&romeo, "m²")
+        .create_account(&romeo, "m²")
         .await
         .expect("account created");
     assert!(
@@ -260,24 +256,20 @@ async fn missing_credentials_are_derived_when_the_password_is_presented() {
 async fn invalid_jids_and_passwords_are_rejected() {
     let server = TestServer::new().await;
     let elsewhere = jid("romeo@elsewhere.example");
-    let create = server.directory.create(&elsewhere, "wherefore").await;
+    let create = server.create_account(&elsewhere, "wherefore").await;
     assert_eq!(
         create,
         Err(AccountError::NotServed("elsewhere.example".to_owned()))
     );
     let domain = server
-        .directory
-        .create(&jid("example.com"), "wherefore")
+        .create_account(&jid("example.com"), "wherefore")
         .await;
     assert_eq!(
         domain,
         Err(AccountError::InvalidJid("example.com".to_owned()))
     );
     for bad in ["", "a\u{7}b"] {
-        let create = server
-            .directory
-            .create(&jid("romeo@example.com"), bad)
-            .await;
+        let create = server.create_account(&jid("romeo@example.com"), bad).await;
         assert_eq!(create, Err(AccountError::BadPassword), "{bad:?}");
     }
     for bad in ["", "a b", "a@b", "a/b"] {
@@ -563,14 +555,12 @@ async fn no_account_is_created_while_the_store_is_unavailable() {
     let unavailable = StoreError::Unavailable("away".to_owned());
     server.store.fail_writes(unavailable.clone());
     let create = server
-        .directory
-        .create(&jid("romeo@example.com"), "wherefore")
+        .create_account(&jid("romeo@example.com"), "wherefore")
         .await;
     assert_eq!(create, Err(AccountError::Store(unavailable)));
     server.store.heal();
     server
-        .directory
-        .create(&jid("romeo@example.com"), "wherefore")
+        .create_account(&jid("romeo@example.com"), "wherefore")
         .await
         .expect("account created");
 }

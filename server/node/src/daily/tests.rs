@@ -172,7 +172,7 @@ async fn tombstone_reserves_a_name_until_it_expires() {
     let node = node(&Arc::new(MemoryStore::new()), &directory).await;
     let (accounts, config) = (&node.directory, node.config());
     let romeo = BareJid::parse("romeo@localhost").expect("an address");
-    accounts.create(&romeo, "secret").await.expect("creates");
+    accounts.insert(&romeo, Vec::new()).await.expect("creates");
     accounts.remove(&romeo).await.expect("removes");
     let mut turn = node.job_lease(Job::Retention);
     let taken = Err(AccountError::Exists(romeo.clone()));
@@ -195,7 +195,7 @@ async fn no_tombstone_is_stored_before_the_upgrade_is_finished() {
     let node = node(&store, &directory).await;
     let romeo = BareJid::parse("romeo@localhost").expect("an address");
     node.directory
-        .create(&romeo, "secret")
+        .insert(&romeo, Vec::new())
         .await
         .expect("creates");
     node.directory.remove(&romeo).await.expect("removes");

@@ -131,12 +131,6 @@ impl AccountManager {
         Ok(jid)
     }
 
-    /// Creates an account with the given password.
-    pub async fn create(&self, jid: &BareJid, password: &str) -> AccountResult {
-        let secrets = self.prepare_assigned(jid, password).await?;
-        self.insert(jid, secrets).await
-    }
-
     /// Checks a name that an operator has chosen, and derives the credentials for its account.
     pub async fn prepare_assigned(
         &self,
