@@ -1,29 +1,26 @@
 //! Decoding of text files as editors, Windows and spreadsheets save them: with a byte order mark,
 //! in UTF-16, or with CRLF line endings.
 
+use std::borrow::Cow;
 use std::path::Path;
+
+use encoding_rs::UTF_8;
 
 /// Decodes text and removes its byte order mark, which selects the encoding. The default is UTF-8.
 ///
-/// The error is the number of the first invalid line, or 1 for invalid UTF-16.
+/// The error is the number of the first invalid line.
 pub fn decode(bytes: &[u8]) -> Result<String, usize> {
-    let utf16 = |bytes: &[u8], read: fn([u8; 2]) -> u16| {
-        let units = bytes.as_chunks().0.iter().copied().map(read);
-        char::decode_utf16(units)
-            .collect::<Result<String, _>>()
-            .map_err(|_| 1)
-    };
-    match bytes {
-        [0xff, 0xfe, rest @ ..] => utf16(rest, u16::from_le_bytes),
-        [0xfe, 0xff, rest @ ..] => utf16(rest, u16::from_be_bytes),
-        _ => match std::str::from_utf8(bytes) {
-            Ok(text) => Ok(text.trim_start_matches('\u{feff}').to_owned()),
-            Err(error) => {
-                let good = bytes.get(..error.valid_up_to()).unwrap_or_default();
-                Err(good.iter().filter(|byte| **byte == b'\n').count() + 1)
-            }
-        },
+    let (text, _, is_invalid) = UTF_8.decode(bytes);
+    match text.split_once(char::REPLACEMENT_CHARACTER) {
+        Some((valid, _)) if is_invalid => Err(valid.matches('\n').count() + 1),
+        _ => Ok(text.into_owned()),
     }
+}
+
+/// Like [`decode`], but replaces invalid bytes with U+FFFD. It is for lists, in which a comment in a
+/// legacy encoding must not hide the other lines.
+pub fn decode_lossy(bytes: &[u8]) -> Cow<'_, str> {
+    UTF_8.decode(bytes).0
 }
 
 /// Reads a file that contains a single value, without the trailing newline that editors and `echo`
@@ -59,5 +56,7 @@ mod tests {
             assert_eq!(read_value(file.path()).unwrap(), "pâss ");
         }
         assert_eq!(decode(b"a\nb\n\xe9"), Err(3));
+        assert_eq!(decode(b"\xff\xfea\0\n\0b"), Err(2));
+        assert_eq!(decode_lossy(b"\xef\xbb\xbf\xe9\nb"), "\u{fffd}\nb");
     }
 }

@@ -6,7 +6,7 @@ use meerkat_admin::AdminCommand;
 use meerkat_admin::commands::account::AccountCommand;
 use meerkat_admin::commands::domain::DomainCommand;
 use meerkat_admin::password::Password;
-use meerkat_base::text_encoding::decode;
+use meerkat_base::text_encoding::decode_lossy;
 
 use super::failure::UsageError;
 
@@ -45,12 +45,19 @@ pub fn fill(command: &mut AdminCommand) -> Result<(), UsageError> {
 
 /// Reads a password from the first line of the input.
 pub fn read(input: impl BufRead) -> Result<Password, UsageError> {
-    let mut bytes = Vec::new();
-    let read = input.take(MAX_LINE_BYTES).read_until(b'\n', &mut bytes);
-    read.map_err(UsageError::PasswordInput)?;
-    let text = decode(&bytes).map_err(|_| UsageError::PasswordEncoding)?;
-    match text.trim_end_matches(['\n', '\r']) {
+    let (mut input, mut bytes) = (input.take(MAX_LINE_BYTES), Vec::new());
+    // In UTF-16, the byte of a line feed is only half of a character.
+    while !decode_lossy(&bytes).contains('\n') {
+        let read = input.read_until(b'\n', &mut bytes);
+        if read.map_err(UsageError::PasswordInput)? == 0 {
+            break;
+        }
+    }
+    let text = decode_lossy(&bytes);
+    let line = text.lines().next().unwrap_or_default();
+    match line.trim_end_matches('\r') {
         "" => Err(UsageError::EmptyPassword),
+        line if line.contains(char::REPLACEMENT_CHARACTER) => Err(UsageError::PasswordEncoding),
         password => Ok(Password::new(password.to_owned())),
     }
 }

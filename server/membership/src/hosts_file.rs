@@ -26,10 +26,7 @@ pub fn text() -> String {
     let mut bytes = Vec::new();
     let read = std::fs::File::open(FILE)
         .and_then(|file| file.take(MAX_FILE_BYTES).read_to_end(&mut bytes));
-    match (read, text_encoding::decode(&bytes)) {
-        (Ok(_), Ok(text)) => text,
-        _ => String::new(),
-    }
+    read.map_or_default(|_| text_encoding::decode_lossy(&bytes).into_owned())
 }
 
 fn addresses_in(text: &str, host: &str) -> Vec<IpAddr> {

@@ -123,11 +123,7 @@ fn fields(line: &str) -> Vec<String> {
 fn read(parameter: &'static str, file: &Path) -> Result<Option<String>, UrlError> {
     let mut bytes = Vec::new();
     match File::open(file).and_then(|file| file.take(MAX_BYTES).read_to_end(&mut bytes)) {
-        Ok(_) => {
-            // libpq ignores the encoding, so a comment in Latin-1 must not hide the other lines.
-            let lossy = |_| String::from_utf8_lossy(&bytes).into_owned();
-            Ok(Some(text_encoding::decode(&bytes).unwrap_or_else(lossy)))
-        }
+        Ok(_) => Ok(Some(text_encoding::decode_lossy(&bytes).into_owned())),
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
         Err(source) => Err(UrlError::File {
             parameter,

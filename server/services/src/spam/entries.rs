@@ -120,11 +120,7 @@ impl EntryReader {
         if file.take(MAX_FILE_BYTES + 1).read_to_end(&mut bytes)? as u64 > MAX_FILE_BYTES {
             return Err(ListError::TooLarge);
         }
-        // A comment in a legacy encoding must not disable the list.
-        let text = text_encoding::decode(&bytes).unwrap_or_else(|_| {
-            let text = String::from_utf8_lossy(&bytes);
-            text.trim_start_matches('\u{feff}').to_owned()
-        });
+        let text = text_encoding::decode_lossy(&bytes);
         for (index, line) in text.replace("\r\n", "\n").split(['\n', '\r']).enumerate() {
             let entry = without_comment(line);
             if !entry.is_empty() {

@@ -14,6 +14,11 @@ fn the_first_line_is_the_password() {
     assert_eq!(password("\u{feff}thou\r\n").as_deref(), Some("thou"));
     assert_eq!(password(""), None);
     assert_eq!(password("\nthou"), None);
+    assert!(read(&b"th\xe9\n"[..]).is_err());
+    // U+4E0A contains the byte of a line feed.
+    let wide = "\u{feff}a\u{4e0a}b\r\nthou\n".encode_utf16();
+    let wide = Vec::from_iter(wide.flat_map(u16::to_le_bytes));
+    assert_eq!(read(&*wide).unwrap().as_str(), "a\u{4e0a}b");
 }
 
 #[test]
