@@ -62,6 +62,19 @@ impl Connection {
         }
     }
 
+    /// Sends a command that returns a list, and returns its items. Skips those in an unknown format.
+    pub fn list<R: DeserializeOwned>(&mut self, command: &AdminCommand) -> Result<Vec<R>, Failure> {
+        let mut items = Vec::new();
+        self.send(command)?;
+        loop {
+            match self.next()? {
+                Line::Item(item) => items.extend(R::deserialize(item).ok()),
+                Line::End(_) | Line::Done(_) => return Ok(items),
+                Line::Refused(refusal) => return Err(Failure::Refused(refusal)),
+            }
+        }
+    }
+
     /// Sends a command. [`Self::next`] reads its response.
     pub fn send(&mut self, command: &AdminCommand) -> Result<(), Failure> {
         let request = encode(command, self.idempotency_key.take()).ok_or(UsageError::TooLong)?;

@@ -9,19 +9,19 @@ use std::time::{Duration, Instant};
 
 use meerkat_admin::AdminCommand;
 use meerkat_admin::commands::account::{AccountCommand, ImportResult, ImportUsers, RefusedRow};
-use meerkat_services::accounts::{self, AccountList, ListParts};
-use serde_json::json;
+use meerkat_admin::commands::domain::DomainCommand;
+use meerkat_services::accounts::AccountList;
+use serde_json::{Value, json};
 
 use super::connection::{Connection, decode, encode};
 use super::failure::{Failure, REFUSED, UsageError};
 use super::json::{self, ResultPath};
-use super::progress_bar::Bar;
+use super::progress_bar;
 
 /// Limits of the batch size. A batch should take about a second: short enough for the progress bar
 /// to move, and long enough to keep all of the server's CPUs busy.
 const PART_BYTES: RangeInclusive<usize> = 1024..=64 * 1024;
 const FIRST_PART_BYTES: usize = 4 * 1024;
-const AMBIGUOUS_PASSWORD: &str = "the password begins or ends with white space; remove it, or put the password in double quotes to keep it";
 
 pub fn import(
     file: &Path,
@@ -30,26 +30,20 @@ pub fn import(
     path: &ResultPath,
     out: &mut impl Write,
 ) -> Result<ExitCode, Failure> {
-    let AccountList {
-        csv,
-        has_keys,
-        ambiguous_lines,
-    } = read(file)?;
+    let content = read(file)?;
     let mut connection = Connection::open(socket)?;
-    let mut bar = if json {
-        None
-    } else {
-        Bar::on_terminal(csv.len())
-    };
+    let domains = domains(&mut connection)?;
+    let mut list = AccountList::read(&content, &domains).map_err(UsageError::AccountList)?;
+    let accounts = list.remaining();
+    let mut bar = (!json).then(|| progress_bar::bar(accounts as u64));
     let mut imported = ImportResult::default();
-    let mut left = ListParts::new(&csv);
     let mut bytes = FIRST_PART_BYTES;
-    while let Some((first_line, part)) = left.take(bytes) {
+    while let Some((first_line, csv)) = list.take_batch(bytes) {
         let arguments = ImportUsers {
             filename: file.to_owned(),
-            csv: part.to_owned(),
+            csv,
             first_line,
-            has_keys,
+            has_keys: list.has_keys,
         };
         let command = AdminCommand::Account(AccountCommand::ImportUsers(arguments));
         if encode(&command, None).is_none() {
@@ -70,21 +64,18 @@ pub fn import(
         })?;
         bytes = next_bytes(bytes, sent.elapsed());
         imported.add(done);
-        if let Some(bar) = &mut bar {
-            bar.advance(
-                part.len(),
-                &counted(imported.created, "account", "accounts"),
-            );
+        if let Some(bar) = &bar {
+            bar.set_position((accounts - list.remaining()) as u64);
+            bar.set_message(counted(imported.created, "account", "accounts"));
         }
     }
     drop(bar);
-    let ambiguous = |line| RefusedRow {
-        line,
-        message: AMBIGUOUS_PASSWORD.to_owned(),
-    };
     imported
         .refused
-        .extend(ambiguous_lines.into_iter().map(ambiguous));
+        .extend(list.refused.iter().map(|row| RefusedRow {
+            line: row.line,
+            message: row.reason.to_string(),
+        }));
     imported.refused.sort_by_key(|row| row.line);
     finish(&imported, json, path, out)
 }
@@ -156,7 +147,14 @@ fn send(connection: &mut Connection, command: &AdminCommand) -> Result<ImportRes
     decode(&connection.request(command)?, "response")
 }
 
-fn read(file: &Path) -> Result<AccountList, Failure> {
+fn domains(connection: &mut Connection) -> Result<Vec<String>, Failure> {
+    let all: Vec<Value> = connection.list(&AdminCommand::Domain(DomainCommand::AllDomains {}))?;
+    all.iter()
+        .map(|it| decode(&it["domain"], "domain"))
+        .collect()
+}
+
+fn read(file: &Path) -> Result<Vec<u8>, Failure> {
     let mut bytes = Vec::new();
     let is_stdin = file == Path::new("-");
     if is_stdin && io::stdin().is_terminal() {
@@ -171,7 +169,7 @@ fn read(file: &Path) -> Result<AccountList, Failure> {
         file: file.to_owned(),
         source,
     })?;
-    Ok(accounts::normalize_account_list(&bytes).map_err(UsageError::AccountList)?)
+    Ok(bytes)
 }
 
 fn counted(count: usize, one: &str, many: &str) -> String {

@@ -33,7 +33,7 @@ pub mod password;
 mod portable;
 mod print;
 #[doc(hidden)]
-pub mod progress_bar;
+mod progress_bar;
 mod setup;
 mod terminal;
 

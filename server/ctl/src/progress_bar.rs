@@ -1,71 +1,74 @@
-//! A progress bar on standard error, shown only on a terminal.
+//! Progress on standard error.
 
-use std::io::{self, IsTerminal, Write};
+use std::io::{self, Write};
 use std::time::{Duration, Instant};
 
-const WIDTH: usize = 30;
+use indicatif::{HumanDuration, ProgressBar, ProgressStyle};
+use meerkat_import::ImportProgress;
 
-/// A progress bar with an estimate of the remaining time.
-pub struct Bar {
-    all: usize,
-    done: usize,
-    began: Instant,
+const LINE_INTERVAL: Duration = Duration::from_secs(5);
+
+/// Creates a bar, which is drawn only on a terminal and erased when it is dropped. A `total` of 0
+/// stands for an unknown number.
+pub fn bar(total: u64) -> ProgressBar {
+    let template = match total {
+        0 => "{msg} ...",
+        _ => "[{bar:30}] {percent:>3} %  {msg}, {eta} left",
+    };
+    let style = ProgressStyle::with_template(template).expect("a valid template");
+    ProgressBar::new(total).with_style(style.progress_chars("# "))
 }
 
-impl Bar {
-    /// Creates a bar that is full when `advance` has counted up to `all`. Returns `None` if
-    /// standard error is not a terminal.
-    pub fn on_terminal(all: usize) -> Option<Bar> {
-        io::stderr().is_terminal().then(|| Bar {
-            all,
-            done: 0,
-            began: Instant::now(),
-        })
+/// The progress of a long job: a bar on a terminal, and periodic lines otherwise.
+pub struct Progress {
+    bar: ProgressBar,
+    step: &'static str,
+    last_line: Instant,
+}
+
+impl Progress {
+    pub fn new(step: &'static str, total: u64) -> Progress {
+        let bar = bar(total);
+        bar.set_message(step);
+        let last_line = Instant::now();
+        Progress {
+            bar,
+            step,
+            last_line,
+        }
     }
 
-    /// Advances the bar by `by`, and shows `what` as the total so far.
-    pub fn advance(&mut self, by: usize, what: &str) {
-        self.done += by;
-        let line = line(self.done, self.all, self.began.elapsed(), what);
-        // Wrapping is off for this line, because `\r` returns only to the start of the last row.
-        // The remainder of a longer previous line is erased.
-        show(&format!("\r\x1b[?7l{line}\x1b[K\x1b[?7h"));
+    pub fn show(&mut self, done: u64, what: String) {
+        self.bar.set_position(done);
+        if self.bar.is_hidden() && self.last_line.elapsed() >= LINE_INTERVAL {
+            self.last_line = Instant::now();
+            let left = HumanDuration(self.bar.eta());
+            let line = match self
+                .bar
+                .length()
+                .and_then(|total| (100 * done).checked_div(total))
+            {
+                Some(percent) => format!("{:3} %  {what}, {left:#} left", percent.min(100)),
+                None => format!("{what} ..."),
+            };
+            // Unlike `eprintln!`, this does not abort the job if the pipe is closed.
+            let _ = writeln!(io::stderr(), "{line}");
+        }
+        self.bar.set_message(what);
     }
 }
 
-/// Erases the bar, so that later output starts on a clean line.
-impl Drop for Bar {
-    fn drop(&mut self) {
-        show("\r\x1b[K");
+impl ImportProgress for Progress {
+    fn begin(&mut self, step: &'static str, total: u64) {
+        self.bar.finish_and_clear();
+        *self = Progress {
+            last_line: self.last_line,
+            ..Progress::new(step, total)
+        };
     }
-}
 
-/// Writes progress to standard error. Unlike `eprint!`, it does not abort the command if the
-/// terminal or pipe is closed.
-pub fn show(text: &str) {
-    let _ = io::stderr().write_all(text.as_bytes());
-}
-
-/// Formats a bar with its estimate, or only `what` if the total is unknown (0).
-pub fn line(done: usize, all: usize, elapsed: Duration, what: &str) -> String {
-    if all == 0 {
-        return format!("{what} ...");
-    }
-    let done = done.min(all);
-    let full = WIDTH * done / all;
-    let bar = format!(
-        "[{}{}] {:3} %  {what}",
-        "#".repeat(full),
-        " ".repeat(WIDTH - full),
-        100 * done / all
-    );
-    // It is too early for a useful estimate.
-    if done == 0 || elapsed < Duration::from_secs(1) {
-        return bar;
-    }
-    match elapsed.as_secs_f64() * (all - done) as f64 / done as f64 {
-        0.0 => bar,
-        seconds if seconds < 120.0 => format!("{bar}, {} s left", seconds.ceil()),
-        seconds => format!("{bar}, {} min left", (seconds / 60.0).ceil()),
+    fn advance(&mut self, units: u64) {
+        let done = self.bar.position() + units;
+        self.show(done, format!("{done} {}", self.step));
     }
 }

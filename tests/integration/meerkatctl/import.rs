@@ -78,6 +78,33 @@ fn import_reads_standard_input_and_prints_json() {
 }
 
 #[test]
+fn domain_comes_from_the_row_or_from_the_server() {
+    let server = ProcessServer::start();
+    let import = ["account", "importUsers"];
+    for csv in [
+        "user,host,password\nromeo,localhost,a\n",
+        "username,password\njuliet,b\n",
+        "user,localhost,password\n",
+    ] {
+        let output = server.ctl_with_input(&import, csv).done();
+        assert_eq!(output, "1 account was created\n", "{csv}");
+    }
+    let users = server.ctl(&["account", "listUsers", "--domain", "localhost"]);
+    assert_eq!(
+        users.done(),
+        "juliet@localhost\nromeo@localhost\nuser@localhost\n"
+    );
+
+    server.ctl(&["domain", "add", "capulet.example"]).done();
+    let output = server.ctl_with_input(&import, "username,password\nnurse,c\n");
+    assert_eq!(
+        output.error,
+        "line 2: this row has no domain, and the server has several; add the column domain\n\
+         1 line was rejected\n"
+    );
+}
+
+#[test]
 fn unreadable_file_imports_nothing() {
     let server = ProcessServer::start();
     let missing = server.folder().join("missing.csv");
@@ -139,7 +166,7 @@ fn progress_bar_is_drawn_only_on_a_terminal() {
             socket.display()
         );
         let mut command = Command::new("script");
-        command.args([
+        command.env("TERM", "xterm").args([
             "-qec",
             &format!("{import} --filename {}", list.display()),
             "/dev/null",

@@ -6,9 +6,6 @@ use serde::{Deserialize, Serialize};
 use sha1::Sha1;
 use sha2::{Digest, Sha256, Sha512};
 
-#[cfg(target_arch = "x86_64")]
-use super::lanes;
-
 /// The hash function of a SCRAM mechanism and of its stored secret.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum ScramHash {
@@ -79,24 +76,6 @@ impl ScramHash {
             }
         }
         salted
-    }
-
-    /// Computes `Hi` for several pairs of password and salt.
-    pub(crate) fn salted_passwords(
-        self,
-        inputs: &[(&[u8], &[u8])],
-        iterations: u32,
-    ) -> Vec<Vec<u8>> {
-        #[cfg(target_arch = "x86_64")]
-        if inputs.len() >= lanes::MIN_BATCH
-            && let Some(salted) = lanes::salted_passwords(self, inputs, iterations)
-        {
-            return salted;
-        }
-        inputs
-            .iter()
-            .map(|(password, salt)| self.salted_password(password, salt, iterations))
-            .collect()
     }
 }
 

@@ -10,8 +10,6 @@ mod error;
 mod exchange;
 mod hash;
 mod hashed_token;
-#[cfg(target_arch = "x86_64")]
-mod lanes;
 mod mechanism_adapter;
 pub(crate) mod oauthbearer;
 mod offer;

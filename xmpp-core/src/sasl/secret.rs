@@ -77,30 +77,6 @@ impl ScramSecret {
         )
     }
 
-    /// Like [`ScramSecret::derive_prepared`], for a batch of passwords and salts. For five or more,
-    /// this is faster than deriving them one by one if the CPU has AVX2.
-    pub fn derive_all(
-        hash: ScramHash,
-        passwords: &[(&PreparedPassword, &[u8])],
-        iterations: u32,
-    ) -> Vec<ScramSecret> {
-        let iterations = iterations.max(1);
-        let mut inputs: Vec<(&[u8], &[u8])> = Vec::with_capacity(passwords.len());
-        for (password, salt) in passwords {
-            let forms = std::iter::once(password.opaque()).chain(password.saslprep());
-            inputs.extend(forms.map(|form| (form.as_bytes(), *salt)));
-        }
-        let salted = hash.salted_passwords(&inputs, iterations).into_iter();
-        let mut keys = salted.map(|salted| ScramKeys::from_salted_password(hash, &salted));
-        let secret = |(password, salt): &(&PreparedPassword, &[u8])| {
-            let first = keys.next()?;
-            let saslprep = password.saslprep().and_then(|_| keys.next());
-            Some(ScramSecret::new(hash, salt, iterations, first, saslprep))
-        };
-        // There are as many keys as forms.
-        passwords.iter().filter_map(secret).collect()
-    }
-
     /// Creates a secret from a SaltedPassword that the client computed (XEP-0480).
     pub(crate) fn from_salted_password(
         hash: ScramHash,
@@ -280,43 +256,6 @@ mod tests {
             }
             // Keys imported from another server may have only this form.
             assert!(of_other_form.verify_password("m²"));
-        }
-    }
-
-    /// The batch leaves SIMD lanes unused, and the password lengths straddle the hashes' block
-    /// sizes.
-    #[test]
-    fn batch_derivation_matches_single_derivation() {
-        let lengths = [1, 55, 56, 63, 64, 65, 111, 127, 128, 129, 300];
-        let texts = ["pencil", "m²", "´", "art thou"]
-            .map(str::to_owned)
-            .into_iter();
-        let texts =
-            texts.chain(lengths.map(|length| "romeo".chars().cycle().take(length).collect()));
-        let passwords: Vec<(PreparedPassword, String)> = texts
-            .enumerate()
-            .map(|(at, text)| {
-                (
-                    PreparedPassword::new(&text).expect("a valid password"),
-                    "salt".repeat(at),
-                )
-            })
-            .collect();
-        let inputs: Vec<(&PreparedPassword, &[u8])> = passwords
-            .iter()
-            .map(|(password, salt)| (password, salt.as_bytes()))
-            .collect();
-        for hash in ScramHash::ALL {
-            for iterations in [1, 2, 5] {
-                let one = |(password, salt): &(&PreparedPassword, &[u8])| {
-                    ScramSecret::derive_prepared(hash, password, salt, iterations)
-                };
-                let one_by_one: Vec<ScramSecret> = inputs.iter().map(one).collect();
-                assert!(
-                    ScramSecret::derive_all(hash, &inputs, iterations) == one_by_one,
-                    "{hash:?}"
-                );
-            }
         }
     }
 

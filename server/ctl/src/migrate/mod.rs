@@ -1,7 +1,6 @@
 //! `meerkatctl import`: moves a whole installation from another server, while Meerkat is stopped.
 
 mod destination;
-mod progress;
 
 use std::fs::File;
 use std::io::{self, BufWriter, Read, Write};
@@ -12,7 +11,7 @@ use std::process::ExitCode;
 use meerkat_admin::{Code, Refusal};
 use meerkat_backends::maintenance::backup::CopyError;
 use meerkat_config::{ConfigErrors, permissions};
-use meerkat_import::{ImportError, ImportProgress, ImportReport, ImportRequest, PassKind};
+use meerkat_import::{ImportError, ImportReport, ImportRequest, PassKind};
 use meerkat_installation::data_lock::{DataLock, create_data_dir};
 use meerkat_installation::paths::ConfigArgs;
 use meerkat_sources::{FileWatch, Source, SourceError, SourceOptions};
@@ -20,9 +19,9 @@ use xmpp_core::{BareJid, JidError};
 
 use super::failure::{self, Failure};
 use super::json::{self, ResultPath};
+use super::progress_bar::Progress;
 use super::terminal::escape;
 use destination::ConfiguredStore;
-use progress::StepProgress;
 
 #[derive(clap::Args)]
 pub struct ImportArgs {
@@ -128,8 +127,7 @@ impl ImportArgs {
         {
             eprintln!("warning: {}", escape(&warning));
         }
-        let mut progress = StepProgress::new();
-        progress.begin("opening the sources", 0);
+        let mut progress = Progress::new("opening the sources", 0);
         let watch = FileWatch::new(self.finish);
         let mut sources = self.open_sources(&data_dir, &watch)?;
         let pass = match (self.dry_run, self.finish) {

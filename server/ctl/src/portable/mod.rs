@@ -19,7 +19,7 @@ use self::directory::ExportDirectory;
 use super::connection::{Connection, decode};
 use super::failure::{Failure, ResponseError};
 use super::json::{self, ResultPath};
-use super::progress_bar::Bar;
+use super::progress_bar;
 
 const NEVER_EXPORTED: &str = "The format also has no place for login tokens, invitations, groups, last activity, spam reports, the entries of `spam list` and MUC Light block lists.";
 
@@ -73,14 +73,13 @@ fn receive(
     files: &mut ExportDirectory,
     total: u64,
 ) -> Result<ExportSummary, Failure> {
-    let mut bar = Bar::on_terminal(total as usize);
+    let bar = progress_bar::bar(total);
     loop {
         match next_event(connection)? {
             ExportEvent::Account(jid) => {
                 files.start_file(&jid)?;
-                if let Some(bar) = &mut bar {
-                    bar.advance(1, &format!("{} accounts", files.names().len()));
-                }
+                bar.inc(1);
+                bar.set_message(format!("{} accounts", files.names().len()));
             }
             ExportEvent::Xml(xml) => files.append(xml.as_bytes())?,
             ExportEvent::Summary(summary) => return Ok(summary),

@@ -11,7 +11,6 @@ use meerkat_admin::commands::account::{AccountCommand, DomainArgs};
 use meerkat_admin::commands::certificate::{CertificateCommand, CertificateReport, Renew};
 use meerkat_admin::commands::server::{ReloadResult, ServerCommand, Status};
 use meerkat_admin::commands::turn::TurnCommand;
-use meerkat_admin::socket::protocol::Line;
 use meerkat_admin::{AdminCommand, Refusal};
 use meerkat_base::path_status::may_exist;
 use meerkat_config::{Domain, HttpTls};
@@ -227,18 +226,9 @@ impl<'a> LocalServer<'a> {
         decode(&self.connect()?.request(command)?, "response")
     }
 
-    /// Runs a command that returns a list. Skips items in an unknown format.
+    /// Runs a command that returns a list.
     pub fn list<R: DeserializeOwned>(&self, command: &AdminCommand) -> Result<Vec<R>, Failure> {
-        let mut connection = self.connect()?;
-        let mut items = Vec::new();
-        connection.send(command)?;
-        loop {
-            match connection.next()? {
-                Line::Item(item) => items.extend(R::deserialize(item).ok()),
-                Line::End(_) | Line::Done(_) => return Ok(items),
-                Line::Refused(refusal) => return Err(Failure::Refused(refusal)),
-            }
-        }
+        self.connect()?.list(command)
     }
 
     fn connect(&self) -> Result<Connection, Failure> {

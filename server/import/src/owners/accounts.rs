@@ -4,7 +4,7 @@ use std::num::NonZero;
 
 use futures_util::future::try_join_all;
 use meerkat_base::time::Millis;
-use meerkat_services::accounts::{KeyPolicy, credentials, derive_all};
+use meerkat_services::accounts::{KeyPolicy, credentials};
 use meerkat_sources::Location;
 use meerkat_sources::record::{Account, Credential};
 use meerkat_storage::Write;
@@ -18,7 +18,7 @@ use crate::report::DataKind;
 use crate::target::QUEUE_BYTES;
 use crate::{ImportError, PassKind};
 
-/// The number of passwords that one thread hashes together.
+/// The number of passwords that one job hashes.
 const HASH_BATCH_SIZE: usize = 16;
 
 #[derive(Default)]
@@ -88,11 +88,9 @@ impl Accounts {
     pub fn hash_pending(&mut self, pass: &mut Pass<'_>) -> Result<(), ImportError> {
         let batch = std::mem::take(&mut self.unhashed);
         let hash = move || -> Vec<Write> {
-            let passwords = batch.iter().map(|(_, policy, password)| (policy, password));
-            let derived = derive_all(&passwords.collect::<Vec<_>>());
-            let accounts = batch.into_iter().zip(derived);
-            accounts
-                .map(|((account, ..), secrets)| account.into_write(secrets))
+            batch
+                .into_iter()
+                .map(|(account, policy, password)| account.into_write(policy.derive(&password)))
                 .collect()
         };
         // Two batches for each core keep it busy while one of them is being written.

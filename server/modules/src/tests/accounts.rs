@@ -418,10 +418,11 @@ async fn a_ban_ends_the_sessions_and_keeps_the_account() {
 async fn an_import_tries_every_row() {
     let server = TestServer::new().await;
     server.account("tybalt@example.com").await;
-    let csv = "jid,password\nromeo@example.com,\"a,b\"\ntybalt@example.com,x\n\njuliet,example.com,y\nmercutio\n\
+    let csv = "\nromeo@example.com,\"a,b\"\ntybalt@example.com,x\n\njuliet,example.com,y\nmercutio\n\
                nurse,elsewhere.example,z\npeter@example.com,\n";
-    let imported = server.directory.import(csv).await;
-    assert_eq!(imported.created, 2);
+    let batch = server.directory.read_batch(csv, 1, false);
+    let imported = server.directory.import(batch).await;
+    assert_eq!(imported.accounts.len(), 2);
     let refused: Vec<(usize, String)> = imported
         .refused
         .iter()
@@ -473,15 +474,9 @@ async fn import_accepts_scram_credentials_from_another_server() {
         "romeo,example.com,,{KEYS}\njuliet@example.com,,ignored,{KEYS}\nnurse,example.com,secret,\n\
          peter,example.com,,hunter2\nparis,example.com,,\nromeo,example.com,,{KEYS}\n"
     );
-    let imported = server
-        .directory
-        .import_part(ListPart {
-            csv: &csv,
-            first_line: 2,
-            has_keys: true,
-        })
-        .await;
-    assert_eq!(imported.created, 3);
+    let batch = server.directory.read_batch(&csv, 2, true);
+    let imported = server.directory.import(batch).await;
+    assert_eq!(imported.accounts.len(), 3);
     let refused: Vec<(usize, String)> = imported
         .refused
         .iter()
@@ -532,14 +527,15 @@ async fn import_uses_the_first_valid_row_for_an_account() {
         .map(|n| format!("nurse{n}@example.com,x\n"))
         .collect();
     let csv = format!("romeo@example.com,\nromeo@example.com,a\n{others}Romeo@example.com,b\n");
-    let imported = server.directory.import(&csv).await;
+    let batch = server.directory.read_batch(&csv, 1, false);
+    let imported = server.directory.import(batch).await;
     let refused: Vec<usize> = imported
         .refused
         .iter()
         .map(|refused| refused.line)
         .collect();
     // Row 1 is rejected because it has no password.
-    assert_eq!((imported.created, refused), (21, vec![1, 23]));
+    assert_eq!((imported.accounts.len(), refused), (21, vec![1, 23]));
     assert_eq!(
         server
             .directory

@@ -31,11 +31,10 @@ use crate::groups::Groups;
 pub use bans::AccountBan;
 use hashing::{HashingPool, HashingQueueFull};
 use import::ImportThreads;
-pub use import::rows::ListParts;
-pub use import::table::{AccountList, TableError, normalize_account_list};
-pub use import::{ImportReport, ListPart, RejectedRow, RowError, credentials};
+pub use import::table::{AccountList, TableError};
+pub use import::{ImportReport, ListedRow, RejectedRow, RowError, credentials};
 pub use outsiders::Outsider;
-pub use secrets::{KeyPolicy, derive_all};
+pub use secrets::KeyPolicy;
 
 /// The account manager, for both internal accounts and those of external authentication backends.
 pub struct AccountManager {

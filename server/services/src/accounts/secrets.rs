@@ -1,8 +1,8 @@
 //! The SCRAM credentials that an account needs, and their derivation from its password. Each
 //! derivation takes milliseconds.
 
+use meerkat_base::random::random_bytes;
 use meerkat_config::Config;
-use rand::Rng;
 use xmpp_core::sasl::{Mechanism, PreparedPassword, SALT_BYTES, ScramHash, ScramSecret};
 
 use super::credentials::is_weak;
@@ -48,7 +48,14 @@ impl KeyPolicy {
 
     /// Derives the credentials for a new password.
     pub fn derive(&self, password: &PreparedPassword) -> Vec<ScramSecret> {
-        derive_all(&[(self, password)]).pop().unwrap_or_default()
+        let hashes = ScramHash::ALL.into_iter();
+        let hashes = hashes.filter(|hash| self.hashes.contains(hash));
+        let derive = |hash| {
+            let mut salt = [0; SALT_BYTES];
+            random_bytes(&mut salt);
+            ScramSecret::derive_prepared(hash, password, &salt, self.iterations)
+        };
+        hashes.map(derive).collect()
     }
 
     /// Returns true if these credentials support every offered mechanism, with both forms of the
@@ -127,26 +134,6 @@ impl KeyPolicy {
             secret.iterations
         }
     }
-}
-
-/// Derives the credentials for several new passwords, which is faster than deriving them one by
-/// one.
-pub fn derive_all(new: &[(&KeyPolicy, &PreparedPassword)]) -> Vec<Vec<ScramSecret>> {
-    let mut salts = vec![[0; SALT_BYTES]; new.len()];
-    let mut derived = vec![Vec::new(); new.len()];
-    let iterations = new.first().map_or(1, |(policy, _)| policy.iterations);
-    for hash in ScramHash::ALL {
-        salts
-            .iter_mut()
-            .for_each(|salt| rand::rng().fill_bytes(salt));
-        let wanted = || (0..new.len()).filter(|at| new[*at].0.hashes.contains(&hash));
-        let passwords: Vec<(&PreparedPassword, &[u8])> =
-            wanted().map(|at| (new[at].1, &salts[at][..])).collect();
-        for (at, secret) in wanted().zip(ScramSecret::derive_all(hash, &passwords, iterations)) {
-            derived[at].push(secret);
-        }
-    }
-    derived
 }
 
 fn has_all_forms(secret: &ScramSecret, password: &PreparedPassword) -> bool {

@@ -14,7 +14,7 @@ use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::fmt;
 use std::path::PathBuf;
 
-use meerkat_services::accounts::{AccountError, ListPart, RowError};
+use meerkat_services::accounts::{AccountError, RowError};
 use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
 
@@ -587,13 +587,9 @@ async fn unban(admin: &Admin, user: String) -> Result<AccountResult, Refusal> {
 }
 
 async fn import(admin: &Admin, arguments: ImportUsers) -> Result<ImportResult, Refusal> {
-    let part = ListPart {
-        csv: &arguments.csv,
-        first_line: arguments.first_line,
-        has_keys: arguments.has_keys,
-    };
     let (directory, groups) = (&admin.node.directory, &admin.node.groups);
-    let rows = directory.listed_names(&part);
+    let mut batch = directory.read_batch(&arguments.csv, arguments.first_line, arguments.has_keys);
+    let rows = directory.listed_names(&batch);
     let names = Vec::from_iter(rows.iter().map(|(_, jid)| jid.clone()));
     // An interrupted import has left these with only their reach levels.
     let mut accounts = Vec::from_iter(names.iter().filter(|it| groups.is_reserved(it)).cloned());
@@ -607,8 +603,9 @@ async fn import(admin: &Admin, arguments: ImportUsers) -> Result<ImportResult, R
             message: message.clone(),
         }));
     }
-    let lines = HashSet::from_iter(excluded.iter().map(|row| row.line));
-    let imported = directory.import_except(part, &lines).await;
+    let lines: HashSet<usize> = excluded.iter().map(|row| row.line).collect();
+    batch.retain(|row| !lines.contains(&row.line));
+    let imported = directory.import(batch).await;
     // A write that has failed may yet create its account.
     let is_uncertain = (imported.refused.iter())
         .any(|row| matches!(row.reason, RowError::Account(AccountError::Store(_))));
@@ -622,7 +619,7 @@ async fn import(admin: &Admin, arguments: ImportUsers) -> Result<ImportResult, R
         .map(|(hash, accounts)| (hash.name().to_owned(), accounts))
         .collect();
     let mut result = ImportResult {
-        created: imported.created,
+        created: imported.accounts.len(),
         refused: refused.chain(excluded).collect(),
         without_keys,
         without_group: BTreeMap::new(),

@@ -1,14 +1,16 @@
-//! Normalizes account lists written by hand, on Windows or by spreadsheets into the CSV format of
-//! the import. Every row keeps its line number, so that error messages refer to the original file.
+//! Reads an account list as people and spreadsheets write it: finds its separator and columns, and
+//! divides its accounts into the batches of the control protocol.
+
+use std::collections::VecDeque;
 
 use meerkat_base::text_encoding;
 
-use super::credentials;
-use super::rows::{Cell, take_cells, take_row};
+use super::rows::{Cell, Row, line_breaks, quoted, rows};
+use super::{RejectedRow, RowError, credentials};
 
 /// The number of rows searched for the header, which may follow a title.
 const TITLE_ROWS: usize = 10;
-const SEPARATORS: [char; 3] = [',', ';', '\t'];
+const SEPARATORS: &[u8] = b",;\t";
 
 /// The reason why a whole file was rejected. The error never contains a cell, which might be a
 /// password.
@@ -28,82 +30,251 @@ pub enum TableError {
     Disabled(usize),
 }
 
-/// A normalized account list in RFC 4180 format.
-#[derive(Debug, PartialEq, Eq)]
+/// The accounts of a file.
+#[derive(Debug, Default, PartialEq, Eq)]
 pub struct AccountList {
-    /// The rows, each `jid,password` or `user,domain,password`.
-    pub csv: String,
-    /// True if each row is `user,domain,password,keys` instead (see `ListPart::has_keys`).
+    /// The rows that are not in a batch yet, each with its line in the file.
+    rows: VecDeque<(usize, String)>,
+    /// True if each row of a batch is `user,domain,password,keys`.
     pub has_keys: bool,
-    /// The lines left out of `csv` because white space around the password may or may not belong to
-    /// it.
-    pub ambiguous_lines: Vec<usize>,
+    /// The rows that are malformed or ambiguous.
+    pub refused: Vec<RejectedRow>,
 }
 
-/// Detects the encoding, separator and columns of a file, and normalizes it.
-pub fn normalize_account_list(bytes: &[u8]) -> Result<AccountList, TableError> {
-    let text = text_encoding::decode(bytes).map_err(TableError::Encoding)?;
-    // Classic Mac OS ends lines with CR only.
-    let text = if text.contains('\n') {
-        text
-    } else {
-        text.replace('\r', "\n")
-    };
-    // Files concatenated with `cat` each have their own byte order mark.
-    let text = text.replace("\n\u{feff}", "\n");
-    let (declared_separator, text) = match text.strip_prefix("sep=") {
-        // Spreadsheets use this line to declare the separator.
-        Some(rest) => (
-            rest.chars().next(),
-            format!("\n{}", rest.split_once('\n').map_or("", |(_, rest)| rest)),
-        ),
-        None => (None, text),
-    };
-    let columns = Columns::of(&text, declared_separator)?;
-    let mut cleaned = String::with_capacity(text.len());
-    let mut rest = text.as_str();
-    let mut number = 0;
-    let mut line = 1;
-    let mut ambiguous_lines = Vec::new();
-    let mut header = Vec::new();
-    while !rest.is_empty() {
-        let (row, after) = match take_cells(rest, columns.separator) {
-            Ok((cells, after)) if number < columns.header_rows => {
-                header = cells;
-                (None, after)
-            }
-            Ok((cells, _)) if header.iter().zip(&cells).any(marks_as_disabled) => {
+impl AccountList {
+    /// Reads a file for a server that has these domains.
+    pub fn read(bytes: &[u8], domains: &[String]) -> Result<AccountList, TableError> {
+        let text = text_encoding::decode(bytes).map_err(TableError::Encoding)?;
+        let layout = Layout::of(&text, domains)?;
+        let mut list = AccountList {
+            has_keys: (layout.header.as_ref()).is_some_and(|it| it.keys.is_some()),
+            ..AccountList::default()
+        };
+        let rows = rows(&text, layout.separator, 1);
+        for Row { line, cells } in rows.skip_while(|row| row.line < layout.first_line) {
+            if let (Some(header), Ok(cells)) = (&layout.header, &cells)
+                && header.names.iter().zip(cells).any(marks_as_disabled)
+            {
                 return Err(TableError::Disabled(line));
             }
-            Ok((cells, after)) => {
-                let fields = columns.without_padding(cells);
-                ambiguous_lines.extend(fields.is_none().then_some(line));
-                (fields.and_then(|fields| columns.row(fields)), after)
+            let fields = cells.and_then(|cells| match &layout.header {
+                Some(header) if !header.is_usual() => header.fields(&cells, domains),
+                _ => usual_fields(&cells),
+            });
+            match fields.map(|fields| Vec::from_iter(fields.iter().map(|it| quoted(it)))) {
+                Ok(fields) => list.rows.push_back((line, fields.join(",") + "\n")),
+                Err(reason) => list.refused.push(RejectedRow { line, reason }),
             }
-            // Emit an invalid row, so that the import rejects this line, and resume at the next
-            // line.
-            Err(_) => (
-                Some("\"\"?".to_owned()),
-                rest.split_once('\n').map_or("", |(_, after)| after),
-            ),
-        };
-        let row = row.unwrap_or_default();
-        let lines = rest[..rest.len() - after.len()].matches('\n').count();
-        cleaned.push_str(&row);
-        (row.matches('\n').count()..lines).for_each(|_| cleaned.push('\n'));
-        rest = after;
-        number += 1;
-        line += lines;
+        }
+        Ok(list)
     }
-    Ok(AccountList {
-        csv: cleaned,
-        has_keys: matches!(columns.order, Order::Keys(_)),
-        ambiguous_lines,
-    })
+
+    /// Returns the number of accounts that are not in a batch yet.
+    pub fn remaining(&self) -> usize {
+        self.rows.len()
+    }
+
+    /// Returns the first line and the text of the next batch, which has one row or at most `bytes`
+    /// bytes. Empty lines keep each row on its line of the file.
+    pub fn take_batch(&mut self, bytes: usize) -> Option<(usize, String)> {
+        let (first_line, mut csv) = self.rows.pop_front()?;
+        let mut next_line = first_line + line_breaks(&csv);
+        while let Some((line, row)) = self
+            .rows
+            .pop_front_if(|(line, row)| csv.len() + (*line - next_line) + row.len() <= bytes)
+        {
+            csv.extend(std::iter::repeat_n('\n', line - next_line));
+            csv.push_str(&row);
+            next_line = line + line_breaks(&row);
+        }
+        Some((first_line, csv))
+    }
 }
 
-/// Returns whether a cell, in the column with this heading, denies its account the login.
-fn marks_as_disabled((heading, cell): (&Cell, &Cell)) -> bool {
+struct Layout {
+    separator: u8,
+    /// The lines before this one are not accounts.
+    first_line: usize,
+    header: Option<Header>,
+}
+
+impl Layout {
+    fn of(text: &str, domains: &[String]) -> Result<Layout, TableError> {
+        // Excel declares the separator in a line of its own.
+        let (separators, first_line) = match text.as_bytes() {
+            [b's', b'e', b'p', b'=', separator, ..] => (std::slice::from_ref(separator), 2),
+            _ => (SEPARATORS, 1),
+        };
+        // A title has one cell, so the first row with several is the header or an account.
+        let first_row = |&separator: &u8| {
+            let mut rows = rows(text, separator, 1).take(TITLE_ROWS);
+            rows.find_map(|Row { line, cells }| {
+                let cells = cells.ok()?;
+                let filled = cells.iter().filter(|cell| !cell.is_blank()).count();
+                (filled > 1).then_some((separator, line, cells))
+            })
+        };
+        // The other separators can occur in a password, which comes after the real one.
+        let mut candidates = Vec::from_iter(separators.iter().filter_map(first_row));
+        candidates.sort_by_key(|(_, line, cells)| (*line, cells[0].text.len()));
+        let layout = |separator, first_line, header| Layout {
+            separator,
+            first_line,
+            header,
+        };
+        for (separator, line, cells) in &candidates {
+            if let Some(header) = Header::of(cells, domains) {
+                return Ok(layout(*separator, line + 1, Some(header)));
+            }
+        }
+        for (separator, _, cells) in &candidates {
+            if let (2, true) | (3, _) = (usual_width(cells), cells[0].text.contains('@')) {
+                return Ok(layout(*separator, first_line, None));
+            }
+        }
+        match candidates.first() {
+            Some((_, line, _)) => Err(TableError::Columns(*line)),
+            None => Ok(layout(separators[0], first_line, None)),
+        }
+    }
+}
+
+/// The indices of the columns. The names include those of other servers' tables.
+struct Header {
+    names: Vec<String>,
+    /// The number of columns, including those without a name at the end.
+    columns: usize,
+    user: usize,
+    domain: Option<usize>,
+    password: Option<usize>,
+    keys: Option<Keys>,
+}
+
+/// The columns of existing SCRAM credentials.
+#[derive(Clone, Copy)]
+enum Keys {
+    One(usize),
+    /// StoredKey, ServerKey, salt and iteration count.
+    Four([usize; 4]),
+}
+
+impl Header {
+    /// Returns `None` if the row does not name the required columns.
+    fn of(cells: &[Cell], domains: &[String]) -> Option<Header> {
+        let names = cells[..width(cells)].iter();
+        let names = Vec::from_iter(names.map(|cell| cell.text.trim().to_lowercase()));
+        // `user,localhost,password` is an account.
+        if let [_, second, _] = &names[..]
+            && (second == "localhost" || second.contains('.') || domains.contains(second))
+        {
+            return None;
+        }
+        let position = |known: &&str| names.iter().position(|name| name == known);
+        let find = |known: &[&str]| known.iter().find_map(position);
+        let (jid, password) = (find(&["jid"]), find(&["password"]));
+        let four = || {
+            Some(Keys::Four([
+                // ejabberd stores the StoredKey in the password column.
+                find(&["stored_key", "password"])?,
+                find(&["server_key", "serverkey"])?,
+                find(&["salt"])?,
+                find(&["iteration_count", "iterationcount"])?,
+            ]))
+        };
+        let keys = find(&["keys", "pass_details"]).map(Keys::One).or_else(four);
+        let user = jid.or(find(&["user", "username"]))?;
+        let domain = find(&["domain", "host", "server", "server_host"]).filter(|_| jid.is_none());
+        (password.is_some() || keys.is_some()).then_some(Header {
+            names,
+            columns: cells.len(),
+            user,
+            domain,
+            password,
+            keys,
+        })
+    }
+
+    /// Returns true if the columns are those of a file without a header, whose rows may have either
+    /// form.
+    fn is_usual(&self) -> bool {
+        let order = (self.names.len(), self.user, self.domain, self.password);
+        self.names == ["jid", "password"] || order == (3, 0, Some(1), Some(2))
+    }
+
+    /// Returns the fields of a row in the order of a batch.
+    fn fields(&self, cells: &[Cell], domains: &[String]) -> Result<Vec<String>, RowError> {
+        if width(cells) > self.columns {
+            return Err(RowError::ExtraFields);
+        }
+        let cell = |at: usize| cells.get(at).map_or("", |cell| cell.text.trim());
+        let user = cell(self.user);
+        let domain = match (self.domain, domains) {
+            (Some(at), _) => Some(cell(at)),
+            _ if user.contains('@') || self.names[self.user] == "jid" => None,
+            (None, [only]) => Some(only.as_str()),
+            _ => return Err(RowError::NoDomain),
+        };
+        let mut password = match self.password {
+            Some(at) => password(cells, at)?,
+            None => "",
+        };
+        let keys = self.keys.map(|keys| match keys {
+            Keys::One(at) => cell(at).to_owned(),
+            // An account with a plaintext password has no ServerKey.
+            Keys::Four([_, server_key, ..]) if cell(server_key).is_empty() => String::new(),
+            Keys::Four(columns) => {
+                password = "";
+                credentials::join_columns(columns.map(cell))
+            }
+        });
+        let domain = domain.or(keys.as_ref().map(|_| ""));
+        let fields = [Some(user), domain, Some(password), keys.as_deref()];
+        Ok(fields.into_iter().flatten().map(str::to_owned).collect())
+    }
+}
+
+/// Returns the fields of a row that is `jid,password` or `user,domain,password`.
+fn usual_fields(cells: &[Cell]) -> Result<Vec<String>, RowError> {
+    let count = usual_width(cells);
+    if !matches!(count, 2 | 3) {
+        return Err(RowError::Fields(count));
+    }
+    let names = cells[..count - 1].iter().map(|cell| cell.text.trim());
+    let fields = names.chain([password(cells, count - 1)?]);
+    Ok(fields.map(str::to_owned).collect())
+}
+
+/// Like [`width`], but an empty password counts, so that the error names it.
+fn usual_width(cells: &[Cell]) -> usize {
+    let least = if cells[0].text.contains('@') { 2 } else { 3 };
+    width(cells).max(least).min(cells.len())
+}
+
+/// Returns the number of cells, without the empty ones that spreadsheets append.
+fn width(cells: &[Cell]) -> usize {
+    let last = cells.iter().rposition(|cell| !cell.is_blank());
+    last.map_or(0, |last| last + 1)
+}
+
+/// Returns the password in a column. White space around an unquoted one is an error, unless the row
+/// has the same after another separator, as in `anna, localhost, secret`.
+fn password(cells: &[Cell], column: usize) -> Result<&str, RowError> {
+    let padding = |cell: &Cell| cell.text.len() - cell.text.trim_start().len();
+    let cell = match cells.get(column) {
+        Some(cell) if cell.is_quoted => return Ok(cell.text.as_str()),
+        Some(cell) if !cell.is_blank() => cell,
+        _ => return Ok(""),
+    };
+    let is_padded_alike = (cells.iter().enumerate().skip(1))
+        .any(|(at, other)| at != column && !other.is_blank() && padding(other) == padding(cell));
+    let password = &cell.text[if is_padded_alike { padding(cell) } else { 0 }..];
+    (password == password.trim())
+        .then_some(password)
+        .ok_or(RowError::WhiteSpace)
+}
+
+/// Returns whether a cell, in the column with this name, denies its account the login.
+fn marks_as_disabled((name, cell): (&String, &Cell)) -> bool {
     const DENIED: [&str; 6] = [
         "disabled",
         "banned",
@@ -112,291 +283,12 @@ fn marks_as_disabled((heading, cell): (&Cell, &Cell)) -> bool {
         "blocked",
         "inactive",
     ];
-    let [heading, value] = [heading, cell].map(|it| it.text.trim().to_lowercase());
+    let value = cell.text.trim().to_lowercase();
     let is_false = matches!(value.as_str(), "0" | "false" | "f" | "no" | "n");
-    match heading.trim_start_matches("is_") {
+    match name.trim_start_matches("is_") {
         "enabled" | "active" => is_false,
         "status" | "state" => DENIED.contains(&value.as_str()),
         name => DENIED.contains(&name) && !is_false && !matches!(&*value, "" | "null" | "\\n"),
-    }
-}
-
-/// The separator and column layout of a file.
-struct Columns {
-    separator: char,
-    /// The number of title and header rows before the first account.
-    header_rows: usize,
-    order: Order,
-}
-
-/// The order of the columns.
-#[derive(Debug, PartialEq, Eq)]
-enum Order {
-    Usual,
-    /// The indices of the JID and password columns, or of the user, domain and password columns.
-    Other(Vec<usize>),
-    Keys(KeyColumns),
-}
-
-/// The columns of a list with existing SCRAM credentials, identified by the names that the
-/// exporting servers use.
-#[derive(Debug, PartialEq, Eq)]
-struct KeyColumns {
-    user: usize,
-    domain: Option<usize>,
-    password: Option<usize>,
-    keys: Keys,
-}
-
-#[derive(Debug, PartialEq, Eq)]
-enum Keys {
-    One(usize),
-    /// StoredKey, ServerKey, salt and iteration count.
-    Four([usize; 4]),
-}
-
-impl Columns {
-    fn of(text: &str, declared_separator: Option<char>) -> Result<Columns, TableError> {
-        let separators = declared_separator.map_or(SEPARATORS.to_vec(), |declared_separator| {
-            vec![declared_separator]
-        });
-        for separator in &separators {
-            for (number, (_, fields)) in rows(text, *separator).enumerate().take(TITLE_ROWS) {
-                if let Some(order) = Order::of(fields.clone()) {
-                    return Ok(Columns {
-                        separator: *separator,
-                        header_rows: number + 1,
-                        order,
-                    });
-                }
-                // A title has a single cell. No header can follow a row with more.
-                if fields
-                    .iter()
-                    .filter(|field| !field.trim().is_empty())
-                    .count()
-                    > 1
-                {
-                    break;
-                }
-            }
-        }
-        let first = |separator| {
-            let mut rows = rows(text, separator);
-            rows.find(|(_, fields)| fields.iter().any(|field| !field.trim().is_empty()))
-        };
-        let is_account = |separator: &char| {
-            first(*separator).is_none_or(|(_, fields)| match accounts_fields(fields).as_slice() {
-                [jid, _] => jid.contains('@'),
-                fields => fields.len() == 3,
-            })
-        };
-        if let Some(separator) = separators
-            .iter()
-            .copied()
-            .find(|separator| is_account(separator))
-        {
-            return Ok(Columns {
-                separator,
-                header_rows: 0,
-                order: Order::Usual,
-            });
-        }
-        match separators
-            .iter()
-            .filter_map(|separator| first(*separator))
-            .max_by_key(|(_, fields)| fields.len())
-        {
-            // Rows with a single field are rejected individually, with their line numbers.
-            Some((line, fields)) if fields.len() > 1 => Err(TableError::Columns(line)),
-            _ => Ok(Columns {
-                separator: separators[0],
-                header_rows: 0,
-                order: Order::Usual,
-            }),
-        }
-    }
-
-    /// Removes the white space before an unquoted password if the row has the same after its other
-    /// separators, as in `anna, localhost, secret`. Returns `None` if the password has any other
-    /// surrounding white space.
-    fn without_padding(&self, cells: Vec<Cell>) -> Option<Vec<String>> {
-        let mut fields: Vec<String> = cells.iter().map(|cell| cell.text.clone()).collect();
-        let Some(column) = self.password_column(&fields) else {
-            return Some(fields);
-        };
-        let Some(Cell {
-            text,
-            is_quoted: false,
-        }) = cells.get(column)
-        else {
-            return Some(fields);
-        };
-        let padding = |text: &str| text.len() - text.trim_start().len();
-        let is_padded_alike = cells.iter().enumerate().skip(1).any(|(at, other)| {
-            at != column && !other.text.trim().is_empty() && padding(&other.text) == padding(text)
-        });
-        let password = text.trim();
-        let unpadded = if is_padded_alike {
-            text.trim_start()
-        } else {
-            text.as_str()
-        };
-        if !password.is_empty() && password != unpadded {
-            return None;
-        }
-        password.clone_into(&mut fields[column]);
-        Some(fields)
-    }
-
-    /// Returns the index of the password. Returns `None` if there is none, or if the row has the
-    /// wrong number of fields, for which the import rejects it.
-    fn password_column(&self, fields: &[String]) -> Option<usize> {
-        match &self.order {
-            Order::Usual => Some(accounts_fields(fields.to_vec()).len() - 1)
-                .filter(|last| matches!(last, 1 | 2)),
-            Order::Other(order) => order.last().copied(),
-            Order::Keys(columns) => columns.password,
-        }
-    }
-
-    /// Formats a row as normalized CSV. Returns `None` if it is empty.
-    fn row(&self, fields: Vec<String>) -> Option<String> {
-        if fields.iter().all(|field| field.trim().is_empty()) {
-            return None;
-        }
-        let fields = match &self.order {
-            Order::Usual => accounts_fields(fields),
-            Order::Other(order) => order
-                .iter()
-                .map(|at| fields.get(*at).cloned().unwrap_or_default())
-                .collect(),
-            Order::Keys(columns) => columns.fields(&fields),
-        };
-        let quoted: Vec<String> = fields.iter().map(|field| quoted(field)).collect();
-        Some(quoted.join(","))
-    }
-}
-
-/// Returns the rows, each with the line on which it starts.
-fn rows(text: &str, separator: char) -> impl Iterator<Item = (usize, Vec<String>)> {
-    let mut rest = text;
-    let mut line = 1;
-    std::iter::from_fn(move || {
-        let (fields, after) = take_row(rest, separator)
-            .ok()
-            .filter(|_| !rest.is_empty())?;
-        let first_line = line;
-        line += rest[..rest.len() - after.len()].matches('\n').count();
-        rest = after;
-        Some((first_line, fields))
-    })
-}
-
-impl Order {
-    /// Parses a header row. Returns `None` if it does not name the required columns.
-    fn of(fields: Vec<String>) -> Option<Order> {
-        let names: Vec<String> = fields
-            .iter()
-            .map(|field| field.trim().to_lowercase())
-            .collect();
-        let find = |name: &str| names.iter().position(|known| known == name);
-        if let Some(columns) = KeyColumns::of(&names) {
-            return Some(Order::Keys(columns));
-        }
-        let password = find("password")?;
-        let order = match (
-            find("jid"),
-            find("user").or_else(|| find("username")),
-            find("domain"),
-        ) {
-            (Some(jid), ..) => vec![jid, password],
-            (None, Some(user), Some(domain)) => vec![user, domain, password],
-            (None, Some(user), None) => vec![user, password],
-            (None, None, _) => return None,
-        };
-        let is_usual = order.iter().copied().eq(0..accounts_fields(fields).len());
-        Some(if is_usual {
-            Order::Usual
-        } else {
-            Order::Other(order)
-        })
-    }
-}
-
-impl KeyColumns {
-    fn of(names: &[String]) -> Option<KeyColumns> {
-        let find = |known: &[&str]| names.iter().position(|name| known.contains(&name.as_str()));
-        let one = find(&["keys", "pass_details"]);
-        let four = || {
-            Some([
-                find(&["server_key", "serverkey"])?,
-                find(&["salt"])?,
-                find(&["iteration_count", "iterationcount"])?,
-            ])
-        };
-        let password = find(&["password"]);
-        let keys = match one {
-            Some(keys) => Keys::One(keys),
-            None => {
-                let [server_key, salt, rounds] = four()?;
-                // ejabberd stores the StoredKey in the password column.
-                Keys::Four([
-                    find(&["stored_key"]).or(password)?,
-                    server_key,
-                    salt,
-                    rounds,
-                ])
-            }
-        };
-        let jid = find(&["jid"]);
-        let user = find(&["user", "username"]);
-        let domain = find(&["domain", "server", "server_host"]).filter(|_| jid.is_none());
-        Some(KeyColumns {
-            user: jid.or(user)?,
-            domain,
-            password,
-            keys,
-        })
-    }
-
-    /// Returns the fields user, domain, password and keys.
-    fn fields(&self, fields: &[String]) -> Vec<String> {
-        let cell = |at: usize| fields.get(at).map(String::as_str).unwrap_or_default();
-        let of = |at: Option<usize>| at.map(cell).unwrap_or_default().to_owned();
-        let (password, keys) = match &self.keys {
-            Keys::One(at) => (of(self.password), cell(*at).to_owned()),
-            // An account with a plaintext password has no ServerKey.
-            Keys::Four([_, server_key, ..]) if cell(*server_key).trim().is_empty() => {
-                (of(self.password), String::new())
-            }
-            Keys::Four(columns) => (
-                String::new(),
-                credentials::join_columns(columns.map(|at| cell(at).trim())),
-            ),
-        };
-        vec![of(Some(self.user)), of(self.domain), password, keys]
-    }
-}
-
-/// Removes the empty trailing columns that spreadsheets often save. An empty password is kept, so
-/// that the import rejects it.
-fn accounts_fields(mut fields: Vec<String>) -> Vec<String> {
-    let min = if fields.first().is_some_and(|first| first.contains('@')) {
-        2
-    } else {
-        3
-    };
-    while fields.len() > min && fields.last().is_some_and(|last| last.trim().is_empty()) {
-        fields.pop();
-    }
-    fields
-}
-
-fn quoted(field: &str) -> String {
-    if field.contains(['"', ',', '\n', '\r']) {
-        format!("\"{}\"", field.replace('"', "\"\""))
-    } else {
-        field.to_owned()
     }
 }
 
@@ -408,10 +300,28 @@ mod tests {
 
     const CLEAN: &str = "romeo,localhost,art thou\njuliet,localhost,\"a,b;c\"\n";
 
-    fn clean(text: &str) -> String {
-        let AccountList { csv, has_keys, .. } = normalize_account_list(text.as_bytes()).unwrap();
-        assert!(!has_keys, "{text:?}");
-        csv.trim_start_matches('\n').to_owned()
+    fn read(text: &str) -> Result<AccountList, TableError> {
+        AccountList::read(text.as_bytes(), &["localhost".to_owned()])
+    }
+
+    /// Returns each row of the batches, as the server reads it, with its line.
+    fn sent(mut list: AccountList, bytes: usize) -> Vec<(usize, String)> {
+        let mut sent = Vec::new();
+        while let Some((first_line, csv)) = list.take_batch(bytes) {
+            let before = sent.len();
+            sent.extend(rows(&csv, b',', first_line).map(|row| {
+                let cells = row.cells.unwrap().into_iter();
+                (row.line, Vec::from_iter(cells.map(|it| it.text)).join("|"))
+            }));
+            assert!(csv.len() <= bytes || sent.len() == before + 1);
+        }
+        sent
+    }
+
+    fn accounts(text: &str) -> Vec<String> {
+        let list = read(text).unwrap();
+        assert!(list.refused.is_empty(), "{text:?}: {:?}", list.refused);
+        sent(list, 1024).into_iter().map(|row| row.1).collect()
     }
 
     #[test]
@@ -422,60 +332,76 @@ mod tests {
             ("status", "vip", "banned"),
         ] {
             let text = format!("jid,password,{column}\na@b,c,{open}\n");
-            assert_eq!(clean(&text), "a@b,c\n");
+            assert_eq!(accounts(&text), ["a@b|c"]);
             let text = format!("{text}d@b,e,{closed}\n");
-            assert_eq!(
-                normalize_account_list(text.as_bytes()),
-                Err(TableError::Disabled(3))
-            );
+            assert_eq!(read(&text), Err(TableError::Disabled(3)));
         }
-    }
-
-    #[test]
-    fn normalized_input_is_unchanged() {
-        assert_eq!(clean(CLEAN), CLEAN);
-        let by_address = "romeo@localhost,\"1,\"\"2\"\"\"\njuliet@localhost,x;y\n";
-        assert_eq!(clean(by_address), by_address);
     }
 
     #[test]
     fn all_file_variants_yield_the_same_accounts() {
-        let with = |separator: &str| {
-            format!(
-                "romeo{separator}localhost{separator}art thou\njuliet{separator}localhost{separator}\"a,b;c\"\n"
-            )
-        };
-        for (description, text) in [
-            ("semicolons", with(";")),
-            ("tabs", with("\t")),
-            ("declared separator", format!("sep=;\n{}", with(";"))),
-            ("names", format!("User;Domain;Password\n{}", with(";"))),
-            ("a title", format!("Our accounts;;\n;;\nUSER;DOMAIN;PASSWORD\n{}", with(";"))),
-            ("rows of separators", format!(",,\n{CLEAN}").replace("thou\n", "thou\n,,\n")),
-            ("a last column", CLEAN.replace('\n', ",\n")),
-            (
-                "another order",
-                "password,domain,user\nart thou,localhost,romeo\n\"a,b;c\",localhost,juliet\n".to_owned(),
-            ),
-            (
-                "more columns",
-                "id,user,domain,password,seen\n1,romeo,localhost,art thou,x\n2,juliet,localhost,\"a,b;c\",\n"
-                    .to_owned(),
-            ),
-            ("joined files", CLEAN.replace("juliet", "\u{feff}juliet")),
-            ("old lines", CLEAN.replace('\n', "\r")),
-            ("Windows lines", CLEAN.replace('\n', "\r\n")),
+        let with =
+            |s: &str| format!("romeo{s}localhost{s}art thou\njuliet{s}localhost{s}\"a,b;c\"\n");
+        for text in [
+            CLEAN.to_owned(),
+            with(";"),
+            with("\t"),
+            with(", "),
+            format!("sep=|\n{}", with("|")),
+            format!("User;Domain;Password\n{}", with(";")),
+            format!("user,host,password\n{CLEAN}"),
+            format!("Accounts, May;;\n;;\nUSER;DOMAIN;PASSWORD\n{}", with(";")),
+            format!("Accounts, May, final\nUSER;DOMAIN;PASSWORD\n{}", with(";")),
+            format!(",,\n{CLEAN}").replace("thou\n", "thou\n,,\n"),
+            CLEAN.replace('\n', ",\n"),
+            CLEAN.replace("juliet", "\u{feff}juliet"),
+            CLEAN.replace('\n', "\r"),
+            CLEAN.replace('\n', "\r\n"),
+            "username,password\nromeo,art thou\njuliet,\"a,b;c\"".to_owned(),
+            "password,domain,user\nart thou,localhost,romeo\n\"a,b;c\",localhost,juliet".to_owned(),
+            "id,user,password,seen\n1,romeo,art thou,x\n2,juliet,\"a,b;c\",\n".to_owned(),
         ] {
-            let rows: Vec<String> =
-                clean(&text).lines().filter(|line| !line.is_empty()).map(str::to_owned).collect();
-            assert_eq!(rows, CLEAN.lines().collect::<Vec<_>>(), "{description}");
+            let expected = ["romeo|localhost|art thou", "juliet|localhost|a,b;c"];
+            assert_eq!(accounts(&text), expected, "{text:?}");
             let marked = format!("\u{feff}{text}");
             let little: Vec<u8> = marked.encode_utf16().flat_map(u16::to_le_bytes).collect();
             let big: Vec<u8> = marked.encode_utf16().flat_map(u16::to_be_bytes).collect();
             for bytes in [marked.into_bytes(), little, big] {
-                assert_eq!(normalize_account_list(&bytes).unwrap(), normalize_account_list(text.as_bytes()).unwrap(), "{description}");
+                let list = AccountList::read(&bytes, &["localhost".to_owned()]);
+                assert_eq!(list, read(&text), "{text:?}");
             }
         }
+    }
+
+    #[test]
+    fn first_row_with_a_domain_is_an_account() {
+        for domain in ["localhost", "example.com", "chat"] {
+            let text = format!("user,{domain},password\n");
+            let list = AccountList::read(text.as_bytes(), &["chat".to_owned()]).unwrap();
+            assert_eq!(sent(list, 1), [(1, format!("user|{domain}|password"))]);
+        }
+        assert_eq!(accounts("user,email,password\na,b@c,d"), ["a|localhost|d"]);
+    }
+
+    #[test]
+    fn another_separator_may_be_in_a_password() {
+        assert_eq!(accounts("a;localhost;b,c,d"), ["a|localhost|b,c,d"]);
+        assert_eq!(accounts("a@b;c\nd@b;e,f"), ["a@b|c", "d@b|e,f"]);
+    }
+
+    #[test]
+    fn ambiguous_rows_are_rejected() {
+        let text = "user,password\nromeo,a\njuliet@b,c,d\nnurse@b,e \nparis@b,\"f\"g\nlast@b,h,";
+        let mut list = AccountList::read(text.as_bytes(), &["a", "b"].map(String::from)).unwrap();
+        let refused = Vec::from_iter(list.refused.drain(..).map(|row| (row.line, row.reason)));
+        let expected = [
+            (2, RowError::NoDomain),
+            (3, RowError::ExtraFields),
+            (4, RowError::WhiteSpace),
+            (5, RowError::Quotes),
+        ];
+        assert_eq!(refused, expected);
+        assert_eq!(sent(list, 1), [(6, "last@b|h".to_owned())]);
     }
 
     /// Includes the headers and rows of other servers' database tables.
@@ -487,98 +413,73 @@ mod tests {
         let mongoose = "==SCRAM==,a,b,c,4096";
         let ejabberd = "username,server_host,type,password,serverkey,salt,iterationcount";
         let prosody = "user,domain,stored_key,server_key,salt,iteration_count";
-        for (names, row, expected) in [
+        for (text, expected) in [
             (
-                "User,Domain,Password,Keys",
-                format!("romeo,localhost,,{one}"),
-                format!(",localhost,,{one}"),
+                format!("User,Domain,Password,Keys\nromeo,localhost,,{one}"),
+                format!("romeo|localhost||{one}"),
             ),
             (
-                "KEYS;user;DOMAIN",
-                format!("{one};romeo;localhost"),
-                format!(",localhost,,{one}"),
+                format!("KEYS;user;DOMAIN\n{one};romeo;localhost"),
+                format!("romeo|localhost||{one}"),
             ),
             (
-                "Ours\t\t\njid\tkeys\tpassword",
-                "romeo@localhost\t\tx".to_owned(),
-                "@localhost,,x,".to_owned(),
+                "Ours\t\t\njid\tkeys\tpassword\nromeo@localhost\t\tx".to_owned(),
+                "romeo@localhost||x|".to_owned(),
             ),
             (
-                "jid,,keys,",
-                format!("romeo@localhost,,{one},"),
-                format!("@localhost,,,{one}"),
+                format!("jid,,keys,\nromeo@localhost,,{one},"),
+                format!("romeo@localhost|||{one}"),
             ),
             (
-                "username,server,password,pass_details,created_at",
-                format!("romeo,localhost,,\"{mongoose}\",2026"),
-                format!(",localhost,,\"{mongoose}\""),
+                format!("username,server,password,pass_details,id\nromeo,b,,\"{mongoose}\",7"),
+                format!("romeo|b||{mongoose}"),
             ),
             (
-                ejabberd,
-                format!("romeo,localhost,2,{stored},QkI=,c2FsdA==,4096"),
-                format!(",localhost,,{joined}"),
+                format!("{ejabberd}\nromeo,localhost,2,{stored},QkI=,c2FsdA==,4096"),
+                format!("romeo|localhost||{joined}"),
             ),
             (
-                ejabberd,
-                "romeo,localhost,1,art thou,,,0".to_owned(),
-                ",localhost,art thou,".to_owned(),
+                format!("{ejabberd}\nromeo,localhost,1,art thou,,,0"),
+                "romeo|localhost|art thou|".to_owned(),
             ),
             (
-                prosody,
-                format!("romeo,localhost,{},4242,salt,4096", "41".repeat(20)),
-                format!(",localhost,,{joined}"),
+                format!("{prosody}\nromeo,b,{},4242,salt,4096", "41".repeat(20)),
+                format!("romeo|b||{joined}"),
             ),
         ] {
-            let text = format!("{names}\n{row}\n");
-            let expected = format!("romeo{expected}");
-            let marked = format!("\u{feff}{text}");
-            let wide: Vec<u8> = marked.encode_utf16().flat_map(u16::to_le_bytes).collect();
-            for bytes in [text.into_bytes(), marked.into_bytes(), wide] {
-                let table = normalize_account_list(&bytes).unwrap();
-                assert!(table.has_keys, "{names}");
-                let rows: Vec<&str> = table.csv.lines().filter(|line| !line.is_empty()).collect();
-                assert_eq!(rows, [expected.as_str()], "{names}");
-            }
+            assert!(read(&text).unwrap().has_keys, "{text}");
+            assert_eq!(accounts(&text), [expected], "{text}");
         }
     }
 
     #[test]
-    fn lines_keep_their_numbers() {
-        let text = "user;domain;password\n\nromeo;localhost;\"1\n2\"\nbad;\"row\nlast;localhost;x";
-        assert_eq!(
-            clean(text),
-            "romeo,localhost,\"1\n2\"\n\"\"?\nlast,localhost,x"
-        );
-        assert_eq!(
-            normalize_account_list(text.as_bytes())
-                .unwrap()
-                .csv
-                .lines()
-                .nth(2),
-            Some("romeo,localhost,\"1")
-        );
+    fn rows_keep_their_lines_in_batches_of_any_size() {
+        let text = "jid;password;note\n\na@b;\"1\n2\"\nc@d;e\"f;\"\n\"\ng@h;\"open\ni@j;k";
+        let expected = [(3, "a@b|1\n2"), (5, "c@d|e\"f"), (8, "i@j|k")];
+        let expected = expected.map(|(line, row)| (line, row.to_owned()));
+        for bytes in 1..text.len() {
+            assert_eq!(sent(read(text).unwrap(), bytes), expected);
+        }
     }
 
     #[test]
     fn unrecognized_file_is_rejected_without_echoing_cells() {
-        assert_eq!(
-            normalize_account_list(b"a@b,x\nc@d,\xe9"),
-            Err(TableError::Encoding(2))
-        );
+        let latin1 = AccountList::read(b"a@b,x\nc@d,\xe9", &[]);
+        assert_eq!(latin1, Err(TableError::Encoding(2)));
         for text in [
             "hunter2,romeo@localhost\n",
             "Kennwort;Name\n",
             "\nhunter2;romeo@localhost",
         ] {
-            let error = normalize_account_list(text.as_bytes()).unwrap_err();
-            assert_matches!(error, TableError::Columns(1 | 2));
+            let error = read(text).unwrap_err();
+            assert_matches!(error, TableError::Columns(1 | 2), "{error:?}");
             assert!(!error.to_string().contains("hunter2"));
         }
     }
 
     #[test]
     fn empty_password_is_kept_for_later_rejection() {
-        assert_eq!(clean("peter,localhost,\n"), "peter,localhost,\n");
-        assert_eq!(clean("peter@localhost,\n"), "peter@localhost,\n");
+        assert_eq!(accounts("peter,localhost,\n"), ["peter|localhost|"]);
+        assert_eq!(accounts("peter@localhost,\n"), ["peter@localhost|"]);
     }
 }
