@@ -1,10 +1,10 @@
 """The records of the admin API and of webhooks. `tests/compat/admin_data.rs` checks their effect."""
 import base64
 import threading
-import urllib.request
 from http.server import BaseHTTPRequestHandler, HTTPServer
 
-from live import PASSWORD, until
+from meerkat_tests.waiting import eventually
+from users import PASSWORD, put
 
 DOMAIN = "padua.example"
 CONFIGURATION = """\
@@ -17,11 +17,11 @@ serves = ["graphql-domain"]
 """
 
 
-def live(server):
+def record(server):
     """Writes the records, and returns the secret of the admin token."""
-    server.says("domain", "addDomain", "--domain", DOMAIN, "--hostType", "university")
-    server.says("domain", "setDomainPassword", "--domain", DOMAIN, "--password", PASSWORD)
-    token = server.says("token", "create", "--name", "billing", "--role", "monitor", "--domain", DOMAIN, "--days", "36500")
+    server.call("domain", "addDomain", "--domain", DOMAIN, "--hostType", "university")
+    server.call("domain", "setDomainPassword", "--domain", DOMAIN, "--password", PASSWORD)
+    token = server.call("token", "create", "--name", "billing", "--role", "monitor", "--domain", DOMAIN, "--days", "36500")
     broadcast(server)
     upload_for_domain(server)
     queue_room_events(server)
@@ -30,7 +30,7 @@ def live(server):
 
 def stored(server):
     """Returns the commands that show the records. `--after` excludes the audit records that are added later."""
-    [newest] = server.says("audit", "list", "--limit", "1")
+    [newest] = server.call("audit", "list", "--limit", "1")
     return [
         ["token", "list"], ["audit", "list", "--after", str(newest["number"])], ["domain", "allDomains"],
         ["broadcast", "getBroadcasts", "--domain", DOMAIN],
@@ -39,19 +39,16 @@ def stored(server):
 
 def broadcast(server):
     for name in ("prince", "bianca"):
-        server.says("account", "registerUser", "--domain", DOMAIN, "--username", name, "--password", PASSWORD)
-    server.says("broadcast", "startBroadcast", "--name", "decree", "--domain", DOMAIN, "--senderJid", f"prince@{DOMAIN}",
+        server.call("account", "registerUser", "--domain", DOMAIN, "--username", name, "--password", PASSWORD)
+    server.call("broadcast", "startBroadcast", "--name", "decree", "--domain", DOMAIN, "--senderJid", f"prince@{DOMAIN}",
                 "--messageSubject", "Peace", "--messageBody", "All men depart", "--messageRate", "100")
-    until(lambda: server.says("broadcast", "getBroadcasts", "--domain", DOMAIN)[0]["executionState"] == "FINISHED")
+    eventually(lambda: server.call("broadcast", "getBroadcasts", "--domain", DOMAIN)[0]["executionState"] == "FINISHED")
 
 
 def upload_for_domain(server, name="decree.txt"):
-    """Uploads a file whose content is its name."""
-    slot = server.says("httpUpload", "getUrl", "--domain", "localhost", "--filename", name, "--size", str(len(name)),
+    slot = server.call("httpUpload", "getUrl", "--domain", "localhost", "--filename", name, "--size", str(len(name)),
                        "--contentType", "text/plain")
-    url = slot["putUrl"].replace("https://files.example.com", f"http://{server.address('http')}")
-    put = urllib.request.Request(url, name.encode(), method="PUT", headers={"Content-Type": "text/plain"})
-    assert urllib.request.urlopen(put).status == 201
+    put(server, slot["putUrl"], name)
 
 
 def queue_room_events(server):
@@ -64,17 +61,17 @@ def queue_room_events(server):
                  MEERKAT__WEBHOOK__0__URL=f"http://127.0.0.1:{receiver.server_port}/",
                  MEERKAT__WEBHOOK__0__SECRET="whsec_" + base64.b64encode(bytes(24)).decode())
     create_and_destroy(server, "delivered@conference.localhost")
-    until(lambda: b"room.destroyed" in receiver.confirmed)
+    eventually(lambda: b"room.destroyed" in receiver.confirmed)
     create_and_destroy(server, "pending@conference.localhost")
     # Two retries take three seconds, and the cursors are stored at least once per second.
-    until(lambda: receiver.refusals >= 3)
+    eventually(lambda: receiver.refusals >= 3)
 
 
 def create_and_destroy(server, room):
     """Causes each kind of room event."""
-    server.says("muc", "createInstantRoom", "--room", room, "--owner", "nurse@localhost", "--nick", "Angelica")
-    server.says("muc", "changeRoomConfiguration", "--room", room, "--set", "roomname=The vault")
-    server.says("muc", "deleteRoom", "--room", room, "--reason", "Sealed")
+    server.call("muc", "createInstantRoom", "--room", room, "--owner", "nurse@localhost", "--nick", "Angelica")
+    server.call("muc", "changeRoomConfiguration", "--room", room, "--set", "roomname=The vault")
+    server.call("muc", "deleteRoom", "--room", room, "--reason", "Sealed")
 
 
 class WebhookHandler(BaseHTTPRequestHandler):

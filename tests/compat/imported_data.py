@@ -22,6 +22,5 @@ def before_first_start(server):
         "<server-data xmlns='urn:xmpp:pie:0'><host jid='localhost'><user name='apothecary' password='secret'>"
         f"<archive xmlns='urn:xmpp:pie:0#mam'>{results}</archive></user></host></server-data>"
     )
-    place = ["--config", str(server.config), "--data", str(server.data)]
-    report = server.says("import", "xep-0227", str(export), "--finish", *place)
+    report = server.call("import", "xep-0227", str(export), "--finish")
     assert report["finished"], report

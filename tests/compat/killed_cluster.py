@@ -1,12 +1,18 @@
-"""A cluster on SQLite whose three nodes are killed, two of them with log entries that they have not applied."""
+"""A cluster whose three nodes are killed with unapplied log entries. `killed_cluster.rs` continues it.
+
+On SQLite, the second and third node have most writes only in their Raft logs. Releases without replicated SQLite run on
+PostgreSQL, and their logs have the sessions that were opened after the last snapshot.
+"""
 import contextlib
 import sqlite3
 
-from live import register, until
+import live
+from meerkat_tests.waiting import eventually
+from users import export, register, wait_for_sessions
 
 NODES = (1, 2, 3)
-# tests/compat/killed_cluster.rs expects their sum.
-APPLIED, UNAPPLIED = 5, 20
+# As in killed_cluster.rs.
+LETTERS = 25
 
 
 def configuration(number):
@@ -21,34 +27,47 @@ cookie = "the cookie of these tests"
 """
 
 
-def live(servers):
-    """Leaves the servers killed. Juliet has offline messages, which only the first node has all applied."""
+async def record(servers):
+    """Leaves the servers killed, and returns the first node's transcript of the data."""
     first, *others = servers
     for server in servers:
         server.start()
-    until(lambda: [node["state"] for node in first.says("cluster", "list")] == ["up"] * len(servers))
-    for name in ("juliet", "romeo"):
-        register(first, name)
-    romeo = first.login("romeo", "orchard")
-
-    def send(numbers):
-        for number in numbers:
-            romeo.send(f"<message to='juliet@localhost' type='chat'><body>Letter {number}.</body></message>")
-            until(lambda count=number: letters(first) == count)
-
-    send(range(1, APPLIED + 1))
-    until(lambda: all(letters(server) == APPLIED for server in others))
+    eventually(lambda: [node["state"] for node in first.call("cluster", "list")] == ["up"] * len(servers), "three nodes")
+    for local_part in ("juliet", "romeo"):
+        register(first, local_part)
+    for server in servers:
+        eventually(lambda node=server: node.call("account", "countUsers", "--domain", "localhost") == 2, "the accounts")
+        server.call("cluster", "snapshot")
     with contextlib.ExitStack() as locks:
-        # A node still appends to its log while it cannot write to its database.
-        for server in others:
+        for server in others if first.has("0.3") else ():
+            # A node still appends to its log while it cannot write to its database.
             database = sqlite3.connect(server.data / "meerkat.db", isolation_level=None)
             locks.enter_context(contextlib.closing(database)).execute("BEGIN IMMEDIATE")
             # Closing would otherwise move the WAL into the database, which no killed node does.
             database.setconfig(sqlite3.SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE)
-        send(range(APPLIED + 1, APPLIED + UNAPPLIED + 1))
+        romeo = await write_all_kinds(first)
+        # The end of Romeo's session changes his export.
+        transcript = first.transcript([
+            ["account", "listUsers", "--domain", "localhost"],
+            ["account", "checkPassword", "--user", "paris@localhost", "--password", "wealth"],
+            *(["account", "exportData", "--user", f"{user}@localhost"] for user in ("juliet", "mercutio", "tybalt")),
+            ["roster", "listContacts", "--user", "romeo@localhost"], ["mam", "count"],
+        ])
         for server in servers:
             server.kill()
+    romeo.abort()
+    return transcript
 
 
-def letters(server):
-    return len(server.says("account", "exportData", "--user", "juliet@localhost")["waiting"])
+async def write_all_kinds(server):
+    """Ends with Juliet's offline messages. Returns Romeo, who stays logged in."""
+    live.create_accounts(server)
+    register(server, "sampson")
+    server.call("account", "removeUser", "--user", "sampson@localhost")
+    juliet, romeo = await live.meet(server)
+    await juliet.leave("in the chapel")
+    wait_for_sessions(server, 1)
+    for number in range(1, LETTERS + 1):
+        romeo.send(f"<message to='juliet@localhost' type='chat'><body>Letter {number}.</body></message>")
+    eventually(lambda: len(export(server, "juliet")["waiting"]) == LETTERS, "the offline messages")
+    return romeo

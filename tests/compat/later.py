@@ -1,6 +1,5 @@
-"""The things that the first release did not keep: rooms, nodes, devices, push, invitations and domains."""
-from client import Device
-from live import until
+"""The records that 0.2 has added: rooms, PubSub nodes, devices, push registrations, invitations and domains."""
+from users import log_in_device, wait_for_sessions
 
 ROOM, SERVICE = "ball@conference.localhost", "pubsub.localhost"
 CONFIGURATION = """\
@@ -23,23 +22,24 @@ STORED = [
 ]
 
 
-def live(server):
+async def record(server):
     """Leaves the server with nobody logged in."""
-    nurse = Device(server.says("status")["clients"][1]["address"], "nurse", "kitchen")
-    nurse.ask("set", "<enable xmlns='urn:xmpp:push:0' jid='push.example' node='phone'/>")
+    nurse = await log_in_device(server, "nurse", "kitchen")
+    await nurse.ask("set", "<enable xmlns='urn:xmpp:push:0' jid='push.example' node='phone'/>")
 
-    server.says("muc", "createInstantRoom", "--room", ROOM, "--owner", "nurse@localhost", "--nick", "Angelica")
-    server.says("muc", "changeRoomConfiguration", "--room", ROOM, "--set", "roomname=The ball")
-    server.says("muc", "setUserAffiliation", "--room", ROOM, "--user", "montague.example", "--affiliation", "outcast")
+    server.call("muc", "createInstantRoom", "--room", ROOM, "--owner", "nurse@localhost", "--nick", "Angelica")
+    server.call("muc", "changeRoomConfiguration", "--room", ROOM, "--set", "roomname=The ball")
+    server.call("muc", "setUserAffiliation", "--room", ROOM, "--user", "montague.example", "--affiliation", "outcast")
     nurse.send(f"<presence to='{ROOM}/Angelica'><x xmlns='http://jabber.org/protocol/muc'/></presence>")
-    for child in ("<subject>Masks</subject>", "<body>Your mother craves a word with you</body>"):
-        nurse.send(f"<message to='{ROOM}' type='groupchat'>{child}</message>")
-        nurse.hear(child)
+    for child, content in (("subject", "Masks"), ("body", "Your mother craves a word with you")):
+        nurse.send(f"<message to='{ROOM}' type='groupchat'><{child}>{content}</{child}></message>")
+        await nurse.wait_for(content)
 
     for to in ("", SERVICE):
-        nurse.ask("set", "<pubsub xmlns='http://jabber.org/protocol/pubsub'><publish node='news'><item id='lammas'>"
-                         "<entry xmlns='http://www.w3.org/2005/Atom'><title>Fourteen</title></entry></item></publish></pubsub>", to)
-    server.says("invite", "create", "--domain", "localhost", "--username", "benvolio")
-    server.says("domain", "add", "mantua.example")
-    nurse.leave("anon")
-    until(lambda: server.says("session", "countSessions") == 0)
+        entry = "<entry xmlns='http://www.w3.org/2005/Atom'><title>Fourteen</title></entry>"
+        await nurse.ask("set", "<pubsub xmlns='http://jabber.org/protocol/pubsub'>"
+                               f"<publish node='news'><item id='lammas'>{entry}</item></publish></pubsub>", to)
+    server.call("invite", "create", "--domain", "localhost", "--username", "benvolio")
+    server.call("domain", "add", "mantua.example")
+    await nurse.leave("anon")
+    wait_for_sessions(server, 0)

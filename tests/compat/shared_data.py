@@ -4,7 +4,8 @@ ACME certificates, reset links and idempotency keys are not recorded, because th
 """
 import re
 
-from live import register, until
+from meerkat_tests.waiting import eventually
+from users import log_in, register, wait_for_sessions
 
 ROOM, LIGHT_ROOM, SERVICE = "servants@conference.localhost", "street@muclight.localhost", "pubsub.localhost"
 GROUP = ["--domain", "localhost", "--name", "Servants"]
@@ -24,68 +25,68 @@ STORED = [
 ]
 
 
-def live(server):
+async def record(server):
     """Writes the records, and returns the values that no command prints."""
     # Accounts that are created after the first deletion have numbered occupant IDs.
     register(server, "sampson")
-    server.says("account", "removeUser", "--user", "sampson@localhost")
+    server.call("account", "removeUser", "--user", "sampson@localhost")
     for name in ("abram", "balthasar", "potpan"):
         register(server, name)
-    server.says("account", "banUser", "--user", "potpan@localhost", "--reason", "He shifts no trencher", "--seconds", CENTURY)
-    server.says("domain", "add", "rome.example")
-    server.says("domain", "disable", "rome.example")
-    fill_block_lists(server)
+    server.call("account", "banUser", "--user", "potpan@localhost", "--reason", "He shifts no trencher", "--seconds", CENTURY)
+    server.call("domain", "add", "rome.example")
+    server.call("domain", "disable", "rome.example")
+    await fill_block_lists(server)
     moderate_room(server)
-    server.says("group", "create", *GROUP, "--room", ROOM, "--reach", "contacts")
+    server.call("group", "create", *GROUP, "--room", ROOM, "--reach", "contacts")
     for name in ("abram", "balthasar"):
-        server.says("group", "addMember", *GROUP, "--user", f"{name}@localhost")
-    until(lambda: not server.says("group", "details", *GROUP)["pending"])
-    invitation = server.says("invite", "create", "--domain", "localhost", "--uses", "3", "--group", "Servants")
-    occupant_id = talk_in_room(server)
+        server.call("group", "addMember", *GROUP, "--user", f"{name}@localhost")
+    eventually(lambda: not server.call("group", "details", *GROUP)["pending"])
+    invitation = server.call("invite", "create", "--domain", "localhost", "--uses", "3", "--group", "Servants")
+    occupant_id = await talk_in_room(server)
     summarize_rooms(server)
-    until(lambda: server.says("session", "countSessions") == 0)
+    wait_for_sessions(server, 0)
     return {"invitation": re.search("preauth=([^;]+)", invitation["uri"])[1], "occupantId": occupant_id}
 
 
-def fill_block_lists(server):
+async def fill_block_lists(server):
     """The PubSub node is deleted after the fetch, so a later server has only the stored copy of its list."""
-    server.says("spam", "block", "spam.example")
-    server.says("spam", "allow", "friar@spam.example")
-    nurse = server.login("nurse", "lists")
-    nurse.ask("set", "<pubsub xmlns='http://jabber.org/protocol/pubsub'><publish node='exiles'><item id='exile.example'>"
-                     "<report xmlns='urn:xmpp:reporting:1'/></item></publish></pubsub>", SERVICE)
-    nurse.leave("anon")
+    server.call("spam", "block", "spam.example")
+    server.call("spam", "allow", "friar@spam.example")
+    nurse = await log_in(server, "nurse", "lists")
+    await nurse.ask("set", "<pubsub xmlns='http://jabber.org/protocol/pubsub'><publish node='exiles'><item id='exile.example'>"
+                           "<report xmlns='urn:xmpp:reporting:1'/></item></publish></pubsub>", SERVICE)
+    await nurse.leave("anon")
     # A start fetches the lists.
     server.stop()
     server.start()
-    until(lambda: server.says("spam", "check", "a@exile.example")["blocked"])
-    nurse = server.login("nurse", "lists")
-    nurse.ask("set", "<pubsub xmlns='http://jabber.org/protocol/pubsub#owner'><delete node='exiles'/></pubsub>", SERVICE)
-    nurse.leave("anon")
+    eventually(lambda: server.call("spam", "check", "a@exile.example")["blocked"])
+    nurse = await log_in(server, "nurse", "lists")
+    await nurse.ask("set", "<pubsub xmlns='http://jabber.org/protocol/pubsub#owner'><delete node='exiles'/></pubsub>", SERVICE)
+    await nurse.leave("anon")
 
 
 def moderate_room(server):
     room = ["--room", LIGHT_ROOM]
-    server.says("muc_light", "createRoom", "--mucDomain", "muclight.localhost", "--id", "street",
+    server.call("muc_light", "createRoom", "--mucDomain", "muclight.localhost", "--id", "street",
                 "--owner", "balthasar@localhost", "--members", "abram@localhost")
-    server.says("muc_light", "sendMessageToRoom", *room, "--from", "balthasar@localhost", "--body", "Part, fools")
-    server.says("muc_light", "muteMember", *room, "--user", "abram@localhost", "--seconds", CENTURY, "--reason", "Quarrels")
-    server.says("muc_light", "banMember", *room, "--user", "potpan@localhost", "--reason", "Idle")
-    server.says("muc_light", "freezeRoom", *room)
+    server.call("muc_light", "sendMessageToRoom", *room, "--from", "balthasar@localhost", "--body", "Part, fools")
+    server.call("muc_light", "muteMember", *room, "--user", "abram@localhost", "--seconds", CENTURY, "--reason", "Quarrels")
+    server.call("muc_light", "banMember", *room, "--user", "potpan@localhost", "--reason", "Idle")
+    server.call("muc_light", "freezeRoom", *room)
 
 
-def talk_in_room(server):
+async def talk_in_room(server):
     """Returns Balthasar's occupant ID."""
-    balthasar = server.login("balthasar", "street")
+    balthasar = await log_in(server, "balthasar", "street")
     balthasar.send(f"<presence to='{ROOM}/Balthasar'><x xmlns='http://jabber.org/protocol/muc'/></presence>")
-    occupant_id = re.search("<occupant-id [^>]*id='([^']+)'", balthasar.hear("</presence>"))[1]
+    occupant_id = (await balthasar.wait_for("occupant-id")).find("{*}occupant-id").get("id")
     balthasar.send(f"<message to='{ROOM}' type='groupchat'><body>Do you bite your thumb at us</body></message>")
-    balthasar.hear("your thumb")
-    balthasar.leave("anon")
+    await balthasar.wait_for("your thumb")
+    await balthasar.leave("anon")
     return occupant_id
 
 
 def summarize_rooms(server):
     """Reading the conversations stores the summary."""
-    conversations = server.says("inbox", "listConversations", "--user", "abram@localhost")
+    conversations = server.call("inbox", "listConversations", "--user", "abram@localhost")
     assert {ROOM, LIGHT_ROOM} <= {one["with"] for one in conversations}, conversations

@@ -5,25 +5,24 @@ import socket
 
 from ports import free_port
 
-from .server import DOMAIN
 from .waiting import TIMEOUT
 
-NAME = f"gateway.{DOMAIN}"
+NAME = "gateway.example.com"
 SECRET = "secret of the component"
 
 
 class Component:
     """Give `settings` to the server. Each `with` block is one connection."""
 
-    def __init__(self, **options):
-        self.port = free_port()
+    def __init__(self, name=NAME, port=None, **options):
+        self.name, self.port = name, port or free_port()
         self.settings = {"listen": {"component": [{"port": self.port}]},
-                         "component": [{"name": NAME, "secret": SECRET, **options}]}
+                         "component": [{"name": name, "secret": SECRET, **options}]}
 
     def __enter__(self):
         self.socket, self.received = socket.create_connection(("127.0.0.1", self.port), TIMEOUT), b""
         streams = "http://etherx.jabber.org/streams"
-        self.send(f"<stream:stream xmlns='jabber:component:accept' xmlns:stream='{streams}' to='{NAME}'>")
+        self.send(f"<stream:stream xmlns='jabber:component:accept' xmlns:stream='{streams}' to='{self.name}'>")
         digest = hashlib.sha1((self.wait_for(" id='(.+?)'")[1] + SECRET).encode()).hexdigest()
         self.send(f"<handshake>{digest}</handshake>")
         self.wait_for("<handshake")

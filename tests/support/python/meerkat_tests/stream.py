@@ -31,8 +31,9 @@ class Stream:
         self.others = []
 
     @classmethod
-    async def open(cls, address, port, domain):
-        stream = cls(*await asyncio.wait_for(asyncio.open_connection(address, port), ANSWER_SECONDS), domain)
+    async def open(cls, address, port, domain, tls=None):
+        """`tls` is an `SSLContext` for direct TLS."""
+        stream = cls(*await asyncio.wait_for(asyncio.open_connection(address, port, ssl=tls), ANSWER_SECONDS), domain)
         try:
             await stream._restart()
         except BaseException:
