@@ -29,20 +29,21 @@ fn old_sqlite_data_directory_opens_with_all_data() {
     }
 }
 
+/// Release 0.1 had no backups, and 0.2 wrote only directories.
 #[test]
 fn old_backup_is_restored_with_all_data() {
-    let recorded = Vec::from_iter(released::all().filter(|it| it.join("backup.tar.gz").is_file()));
-    assert!(!recorded.is_empty());
-    for version in recorded {
+    const DIRECTORY: &str = r#"tar -xzf "$1/backup-directory.tar.gz" && "$0" db restore backup"#;
+    const ARCHIVE: &str = r#"gunzip <"$1/backup.tar.gz" | "$0" db restore -"#;
+    for version in released::all().skip(1) {
+        let is_directory = version == released::recorded("0.2");
+        let script = if is_directory { DIRECTORY } else { ARCHIVE };
         let (mut server, config) = (ProcessServer::absent(), version.join("sqlite.toml"));
         let mut restore = Command::new("sh");
         restore
-            .args([
-                "-c",
-                r#"gunzip <"$1" | "$0" db restore - --config "$2" --data "$3""#,
-            ])
+            .current_dir(server.folder())
+            .args(["-c", &format!(r#"{script} --config "$2" --data "$3""#)])
             .arg(&binaries().tool)
-            .args([&version.join("backup.tar.gz"), &config, &server.data()]);
+            .args([&version, &config, &server.data()]);
         run(restore, "").done();
         server.run(&[("MEERKAT_CONFIG", config.to_str().expect("UTF-8"))]);
         server.started();
