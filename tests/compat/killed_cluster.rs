@@ -46,7 +46,11 @@ fn continues(version: &Path, lost: Option<usize>, store: &[(&str, &str)]) -> Vec
             ("MEERKAT__CLUSTER__ADVERTISE", &*addresses[number - 1]),
             ("MEERKAT__CLUSTER__SEEDS", &*seeds),
         ];
-        launch(version, &format!("node{number}"), &[&variables[..], store].concat())
+        launch(
+            version,
+            &format!("node{number}"),
+            &[&variables[..], store].concat(),
+        )
     };
     let mut nodes = Vec::from_iter((1..=3).filter(|number| lost != Some(*number)).map(start));
     for node in &nodes {
@@ -54,7 +58,11 @@ fn continues(version: &Path, lost: Option<usize>, store: &[(&str, &str)]) -> Vec
     }
 
     // The log has a session with this resource.
-    drop(BlockingClient::login(nodes[0].client_port(), "romeo", "orchard"));
+    drop(BlockingClient::login(
+        nodes[0].client_port(),
+        "romeo",
+        "orchard",
+    ));
     let romeo = ["--user", "romeo@localhost", "--password", "another secret"];
     nodes[1].json(&[&["account", "changeUserPassword"][..], &romeo].concat());
 
@@ -66,7 +74,9 @@ fn continues(version: &Path, lost: Option<usize>, store: &[(&str, &str)]) -> Vec
     for node in &nodes {
         block_until!(
             Duration::from_mins(1),
-            node.ctl(&[&["account", "checkPassword"][..], &romeo].concat()).code == 0,
+            node.ctl(&[&["account", "checkPassword"][..], &romeo].concat())
+                .code
+                == 0,
             "a node lacks the new password:\n{}",
             node.log()
         );
@@ -87,7 +97,12 @@ fn has_all_data(node: &ProcessServer, version: &Path) {
     node.started();
     let export = node.json(&["account", "exportData", "--user", "juliet@localhost"]);
     let offline = export["account"]["exportData"]["waiting"].as_array();
-    assert_eq!(offline.map(Vec::len), Some(LETTERS), "{}", version.display());
+    assert_eq!(
+        offline.map(Vec::len),
+        Some(LETTERS),
+        "{}",
+        version.display()
+    );
     // The log of 0.5.0 has only the messages.
     if version.join("cluster.txt").is_file() {
         let missing = replay_commands(node, version, "cluster.txt", Kept::Values);
@@ -128,7 +143,11 @@ mod long {
         for version in recorded {
             let url = runtime.block_on(PostgresServer::shared().database());
             PostgresServer::restore(&url, &version.join("cluster.sql"));
-            continues(&version, lost, &[("MEERKAT__STORAGE__POSTGRES__URL", &*url)]);
+            continues(
+                &version,
+                lost,
+                &[("MEERKAT__STORAGE__POSTGRES__URL", &*url)],
+            );
         }
     }
 }

@@ -10,6 +10,7 @@ mod names;
 mod other_servers;
 mod recorded;
 mod replies;
+mod schemas;
 mod shared_data;
 mod stored_data;
 mod unfinished_upgrade;

@@ -150,22 +150,33 @@ pub fn open(version: &Path, store: &str, variables: &[(&str, &str)]) -> ProcessS
 
 /// Like [`open`], but does not wait until the server is ready.
 pub fn launch(version: &Path, store: &str, variables: &[(&str, &str)]) -> ProcessServer {
-    let mut server = ProcessServer::absent();
+    let mut server = unpack(version, store);
+    run_as_recorded(&mut server, version, store, variables);
+    server
+}
+
+/// Returns a stopped server with a copy of the version's data directory.
+pub fn unpack(version: &Path, store: &str) -> ProcessServer {
+    let server = ProcessServer::absent();
     let mut tar = Command::new("tar");
     tar.arg("-xzf")
         .arg(version.join(format!("{store}.tar.gz")))
         .arg("-C")
         .arg(server.folder());
     assert!(tar.status().is_ok_and(|status| status.success()), "{tar:?}");
-    let config = version.join(format!("{store}.toml"));
-    server.run(
-        &[
-            &[("MEERKAT_CONFIG", config.to_str().expect("UTF-8"))],
-            variables,
-        ]
-        .concat(),
-    );
     server
+}
+
+/// Runs the server with the version's configuration.
+pub fn run_as_recorded(
+    server: &mut ProcessServer,
+    version: &Path,
+    store: &str,
+    variables: &[(&str, &str)],
+) {
+    let config = version.join(format!("{store}.toml"));
+    let config = ("MEERKAT_CONFIG", config.to_str().expect("UTF-8"));
+    server.run(&[&[config], variables].concat());
 }
 
 fn finds_everything(version: &Path, store: &str, variables: &[(&str, &str)]) -> ProcessServer {
@@ -185,7 +196,7 @@ fn finds_everything(version: &Path, store: &str, variables: &[(&str, &str)]) -> 
 }
 
 /// Checks all data that the version has recorded, and adds a message to it.
-fn has_everything(server: &ProcessServer, version: &Path, store: &str) {
+pub fn has_everything(server: &ProcessServer, version: &Path, store: &str) {
     let missing = replay_commands(server, version, &format!("{store}.txt"), Kept::Values);
     assert_eq!(missing, [""; 0], "{} with {store}", version.display());
     passwords_still_work(server);

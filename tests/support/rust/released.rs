@@ -1,6 +1,7 @@
 //! The list of releases, and the database of the first one as the starting point for upgrade tests.
 //! That release supports schema versions up to 9 and rejects others.
 
+use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 
 /// Returns the directory with the recordings of each release, oldest first.
@@ -38,7 +39,7 @@ pub fn postgres() -> String {
          {}
          INSERT INTO meerkat_schema (one, version, changed) VALUES (true, 9, now());
          COMMIT;",
-        migrations("postgres")
+        migrations("postgres", 1..=9)
     )
 }
 
@@ -46,17 +47,24 @@ pub fn postgres() -> String {
 pub fn sqlite() -> String {
     // The application ID is "MkDB", which that release checks.
     let marks = "PRAGMA application_id = 0x4d6b4442; PRAGMA user_version = 9;";
-    format!("BEGIN; {} {marks} COMMIT;", migrations("sqlite"))
+    format!("BEGIN; {} {marks} COMMIT;", migrations("sqlite", 1..=9))
 }
 
-/// Returns migrations 1 to 9. Released migrations never change (a test in
+/// Returns the SQL of both phases of these migrations. Released migrations never change (a test in
 /// `server/backends/src/sql/migrations.rs` checks this).
-fn migrations(backend: &str) -> String {
+pub fn migrations(backend: &str, numbers: RangeInclusive<u32>) -> String {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR"))
         .join("../server/backends/src")
         .join(backend);
-    let file = |number: u32| folder.join(format!("migrations/{number:04}.sql"));
-    (1..=9)
-        .map(|number| std::fs::read_to_string(file(number)).expect("failed to read a migration"))
+    let read = |name: String| std::fs::read_to_string(folder.join("migrations").join(name));
+    numbers
+        .flat_map(|number| {
+            let adds = read(format!("{number:04}.sql")).expect("a migration");
+            // Few migrations have a second phase.
+            [
+                adds,
+                read(format!("{number:04}-finish.sql")).unwrap_or_default(),
+            ]
+        })
         .collect()
 }
