@@ -158,8 +158,7 @@ impl FrameDecoder {
             let body = self
                 .buffer
                 .get(..body_bytes)
-                .map(Bytes::copy_from_slice)
-                .unwrap_or_default();
+                .map_or_default(Bytes::copy_from_slice);
             self.buffer.advance(body_bytes);
             body
         } else {

@@ -430,8 +430,7 @@ fn matches_account<'a>(account: &'a str) -> impl Fn(&AccountSessions) -> bool + 
 fn entries_of(shard: &Accounts, hash: AccountHash, account: &str) -> Vec<Entry> {
     shard
         .find(hash, matches_account(account))
-        .map(|sessions| sessions.to_vec())
-        .unwrap_or_default()
+        .map_or_default(|sessions| sessions.to_vec())
 }
 
 /// Returns the session that receives offline messages. The command order decides, not the order of

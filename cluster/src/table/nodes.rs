@@ -65,7 +65,7 @@ impl Nodes {
     /// Returns a copy of the node's index, which is cheap and can be read without a lock.
     pub fn index(&self, node: NodeId) -> SessionIndex {
         let known = self.known.get(&node);
-        known.map(|n| n.accounts.clone()).unwrap_or_default()
+        known.map_or_default(|n| n.accounts.clone())
     }
 
     pub fn is_up(&self, node: NodeId) -> bool {

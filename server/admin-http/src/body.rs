@@ -74,7 +74,7 @@ pub async fn read(body: Body) -> Result<Bytes, BodyError> {
 /// is null.
 pub async fn read_json(body: Body) -> Result<Value, BodyError> {
     let bytes = read(body).await?;
-    match bytes.strip_prefix(BOM).unwrap_or(&bytes) {
+    match bytes.trim_prefix(BOM) {
         text if text.trim_ascii().is_empty() => Ok(Value::Null),
         text => parse_json(text),
     }

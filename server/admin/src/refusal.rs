@@ -219,10 +219,7 @@ impl From<StanzaError> for Refusal {
             ErrorType::Wait => (Code::Unavailable, "was not sent, and can be retried"),
             _ => (Code::BadStanza, "was rejected"),
         };
-        let text = error
-            .text
-            .map(|text| format!(", {text}"))
-            .unwrap_or_default();
+        let text = error.text.map_or_default(|text| format!(", {text}"));
         let message = format!("the stanza {outcome}: {}{text}", error.condition.as_str());
         Refusal {
             code,

@@ -45,8 +45,7 @@ pub fn well_known(config: &Config) -> Vec<&'static str> {
         .s3
         .endpoint
         .as_ref()
-        .map(ToString::to_string)
-        .unwrap_or_default();
+        .map_or_default(ToString::to_string);
     let host = endpoint.split_once("://").map_or("", |(_, host)| host);
     if storage
         .s3

@@ -67,7 +67,7 @@ pub(crate) fn variable_of<'a>(
     environment.iter().find(|(name, _)| {
         let name = name.to_str().and_then(|name| name.strip_prefix(PREFIX));
         name.is_some_and(|name| {
-            let bare = name.strip_suffix(FILE_SUFFIX).unwrap_or(name);
+            let bare = name.trim_suffix(FILE_SUFFIX);
             wanted.starts_with(&(bare.to_ascii_lowercase() + "__"))
         })
     })

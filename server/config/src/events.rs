@@ -223,8 +223,7 @@ impl FromStr for Broker {
             |char: char| char.is_ascii_alphanumeric() || matches!(char, '.' | '-' | '_');
         let is_name = !host.is_empty() && host.chars().all(host_char);
         let is_ipv6 = host
-            .strip_prefix('[')
-            .and_then(|host| host.strip_suffix(']'))
+            .strip_circumfix('[', ']')
             .is_some_and(|host| host.parse::<std::net::Ipv6Addr>().is_ok());
         if port > 0 && (is_name || is_ipv6) {
             Ok(Broker(text.to_owned()))

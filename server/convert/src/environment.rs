@@ -49,10 +49,7 @@ impl Environment {
 }
 
 fn parse_line(line: &str) -> Option<(&str, &str)> {
-    let (name, value) = line
-        .strip_prefix("export ")
-        .unwrap_or(line)
-        .split_once('=')?;
+    let (name, value) = line.trim_prefix("export ").split_once('=')?;
     let value = match value.trim_start().split_at_checked(1) {
         Some((quote @ ("\"" | "'"), quoted)) => {
             let (value, rest) = quoted.split_once(quote)?;

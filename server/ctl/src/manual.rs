@@ -140,8 +140,7 @@ fn commands(parent: &clap::Command, before: &str, out: &mut dyn Write) -> io::Re
         let about = command
             .get_long_about()
             .or(command.get_about())
-            .map(ToString::to_string)
-            .unwrap_or_default();
+            .map_or_default(ToString::to_string);
         let mut heading = Roff::new();
         heading.control("SS", [usage.as_str()]);
         for paragraph in about.split("\n\n") {

@@ -317,10 +317,7 @@ fn check_bind(configured: &ConfiguredPort) -> Finding {
         }
         Err(_) => "use another address or port",
     };
-    let error = bound
-        .err()
-        .map(|error| error.to_string())
-        .unwrap_or_default();
+    let error = bound.err().map_or_default(|error| error.to_string());
     Finding::failed(check, error, format!("{key}: {advice}"))
 }
 

@@ -168,8 +168,7 @@ impl XmlStream {
 
     /// Queues the stream error, if any, and the closing tag.
     pub fn write_end(&mut self, error: Option<&StreamError>) {
-        self.out
-            .extend(error.map(StreamError::to_xml).unwrap_or_default());
+        self.out.extend(error.map_or_default(StreamError::to_xml));
         self.out.extend_from_slice(b"</stream:stream>");
     }
 

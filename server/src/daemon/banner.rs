@@ -216,8 +216,7 @@ impl CtlCommand {
         let folder = server
             .as_deref()
             .and_then(Path::parent)
-            .map(Path::to_owned)
-            .unwrap_or_default();
+            .map_or_default(Path::to_owned);
         let variable = |name: &str| {
             environment
                 .iter()

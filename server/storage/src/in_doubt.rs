@@ -41,7 +41,7 @@ impl InDoubtCommit {
         let (resolver, outcome) = watch::channel(None);
         let shared = Arc::new(Shared {
             reason,
-            written: written.map(OnceLock::from).unwrap_or_default(),
+            written: written.map_or_default(OnceLock::from),
             outcome,
         });
         let resolver = Resolver {

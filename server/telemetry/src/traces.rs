@@ -87,8 +87,7 @@ impl Tracer {
     pub fn root(&self, stanza: &Stanza, time: Millis) -> Span {
         self.context(stanza, time)
             .0
-            .map(|context| context.root(stanza))
-            .unwrap_or_default()
+            .map_or_default(|context| context.root(stanza))
     }
 
     /// Returns the context of the root span of a stanza that arrived at `time`, on any node.
@@ -135,8 +134,7 @@ impl TraceContext {
     pub fn span(&self, name: &str) -> Span {
         self.0
             .as_ref()
-            .map(|context| context.child(name))
-            .unwrap_or_default()
+            .map_or_default(|context| context.child(name))
     }
 }
 

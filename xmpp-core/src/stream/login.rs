@@ -454,11 +454,7 @@ impl Attempt {
             .hash()
             .or(usual)
             .unwrap_or(ScramHash::Sha256);
-        let account = self
-            .account
-            .as_ref()
-            .map(BareJid::as_str)
-            .unwrap_or_default();
+        let account = self.account.as_ref().map_or_default(BareJid::as_str);
         let fakes = &core.settings.fakes;
         fake_secret(&fakes.key, account, hash, fakes.iterations)
     }

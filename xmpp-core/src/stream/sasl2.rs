@@ -90,8 +90,7 @@ impl Inline {
         let name_in = |parent: &Element, name| -> String {
             let text = parent
                 .find(name, parent.ns())
-                .map(Element::content)
-                .unwrap_or_default();
+                .map_or_default(Element::content);
             text.trim()
                 .chars()
                 .filter(|character| !character.is_control())

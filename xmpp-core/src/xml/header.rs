@@ -164,8 +164,7 @@ pub fn is_header<'a>(tag: &'a str, scope: Scope<'a>) -> Result<bool, StreamError
 pub fn check_declaration(declaration: &str) -> Result<(), StreamError> {
     let malformed = || StreamError::not_well_formed("a malformed XML declaration");
     let inside = declaration
-        .strip_prefix("<?xml")
-        .and_then(|rest| rest.strip_suffix("?>"))
+        .strip_circumfix("<?xml", "?>")
         .unwrap_or_default();
     let mut tag = TagReader::new(inside);
     let version = tag.attribute()?.filter(|(name, _)| name.is("version"));

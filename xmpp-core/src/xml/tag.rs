@@ -209,7 +209,7 @@ fn normalised(raw: &str) -> Result<Cow<'_, str>, StreamError> {
             '\r' => {
                 // Line ends are normalised first: both characters are one line end, hence one
                 // space.
-                rest = rest.strip_prefix('\n').unwrap_or(rest);
+                rest = rest.trim_prefix('\n');
                 value.push(' ');
             }
             '\t' | '\n' => value.push(' '),

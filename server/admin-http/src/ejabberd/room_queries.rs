@@ -82,7 +82,7 @@ async fn affiliations(call: &Call) -> Result<Vec<Value>, Refusal> {
 
 async fn sorted_users(call: &Call, command: &str, missing: &str) -> Result<Vec<Value>, Refusal> {
     let mut list = call.run_for_room(command, json!({}), missing).await?;
-    let mut users = list.as_array_mut().map(std::mem::take).unwrap_or_default();
+    let mut users = list.as_array_mut().map_or_default(std::mem::take);
     users.sort_by(|one, other| string(&one["jid"]).cmp(string(&other["jid"])));
     Ok(users)
 }

@@ -66,10 +66,7 @@ impl Argument {
             // unless an external backend can manage it.
             is_required: definition.is_required_set()
                 || (type_ == ArgumentType::Password && !has_alternative),
-            description: definition
-                .get_help()
-                .map(ToString::to_string)
-                .unwrap_or_default(),
+            description: definition.get_help().map_or_default(ToString::to_string),
             definition: definition.clone(),
             type_,
         })

@@ -72,8 +72,7 @@ impl Signer {
         let source = self
             .chain
             .source()
-            .map(|source| format!(" from {source}"))
-            .unwrap_or_default();
+            .map_or_default(|source| format!(" from {source}"));
         format!("AWS credentials{source}, for {}", self.region)
     }
 

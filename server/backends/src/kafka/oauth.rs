@@ -33,7 +33,7 @@ pub enum EndpointError {
     /// some providers quote the request in it.
     #[error(
         "the response is {status}{}",
-        .code.as_ref().map(|code| format!(" ({code})")).unwrap_or_default()
+        .code.as_ref().map_or_default(|code| format!(" ({code})"))
     )]
     Rejected {
         status: StatusCode,
@@ -59,8 +59,7 @@ impl Endpoint {
         let url = settings
             .token_url
             .as_ref()
-            .map(ToString::to_string)
-            .unwrap_or_default();
+            .map_or_default(ToString::to_string);
         let client = HttpClient::new(settings.ca.as_deref(), TOKEN_LIMIT).map_err(|error| {
             TokenError::Endpoint {
                 url: url.clone(),

@@ -241,7 +241,7 @@ impl Cache for Redis {
             let mut script = self.scripts.look.key(&key);
             script
                 .arg(hex_token(epoch))
-                .arg(known.map(hex_token).unwrap_or_default())
+                .arg(known.map_or_default(hex_token))
                 .arg(hex_token(Token(rand::random())));
             script.arg(millis(ABSENT_LIFETIME));
             let answer: Value = self.run_script(Some(of), &key, &script).await?;

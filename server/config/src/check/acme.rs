@@ -81,7 +81,7 @@ impl Check<'_> {
 
 /// Accepts a single address without header fields (RFC 8555 section 7.3).
 fn is_email_address(contact: &str) -> bool {
-    let address = contact.strip_prefix("mailto:").unwrap_or(contact);
+    let address = contact.trim_prefix("mailto:");
     let has_parts = address
         .split_once('@')
         .is_some_and(|(local, domain)| !local.is_empty() && domain.contains('.'));

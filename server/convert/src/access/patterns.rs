@@ -73,7 +73,7 @@ impl Pattern {
                 '?' => pcre += ".",
                 '[' => {
                     let (class, rest) = chars.as_str().split_once(']')?;
-                    let members = class.strip_prefix('!').unwrap_or(class);
+                    let members = class.trim_prefix('!');
                     // Their translation gives these a meaning that no shell has.
                     if members.is_empty() || members.contains(['^', '\\', '[']) {
                         return None;

@@ -254,7 +254,7 @@ impl Draft {
             return Err(ConvertError::Refused(errors));
         };
         defaults::note_differences(format, &result, &mut self);
-        for warning in check.map(|check| check(&result)).unwrap_or_default() {
+        for warning in check.map_or_default(|check| check(&result)) {
             let (key, problem) = warning.split_once(": ").unwrap_or(("", &warning));
             self.note_setting(key, Label::ActionNeeded, problem);
         }

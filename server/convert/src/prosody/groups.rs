@@ -46,10 +46,7 @@ fn parse(text: &str) -> BTreeMap<&str, Vec<String>> {
     let mut groups = BTreeMap::<_, Vec<_>>::new();
     let mut group = "default";
     for line in text.split(['\n', '\r']).map(str::trim) {
-        if let Some(name) = line
-            .strip_prefix('[')
-            .and_then(|rest| rest.strip_suffix(']'))
-        {
+        if let Some(name) = line.strip_circumfix('[', ']') {
             group = name;
         } else if let Some(jid) = line
             .split(['=', ' ', '\t'])
@@ -70,7 +67,7 @@ fn create_groups(
 ) {
     let mut has_audience = false;
     for (title, members) in groups {
-        let name = title.strip_prefix('+').unwrap_or(title);
+        let name = title.trim_prefix('+');
         let (own, others): (Vec<_>, Vec<_>) = members
             .iter()
             .map(String::as_str)

@@ -19,8 +19,7 @@ pub fn validate(
     let peer_certificate = trust.inspect(Some(chain));
     let description = peer_certificate
         .as_ref()
-        .map(|visible| visible.description.clone())
-        .unwrap_or_default();
+        .map_or_default(|visible| visible.description.clone());
     let distrust = peer_certificate
         .and_then(|visible| visible.check(name))
         .err()?;

@@ -68,9 +68,7 @@ pub(super) struct Choices<'a> {
 pub(super) fn render(options: &Options, choices: &Choices<'_>, ports: &WebPorts) -> String {
     let (admin, host) = (choices.admin, choices.host);
     let line = |key: &str, value: Option<&str>| {
-        value
-            .map(|value| format!("{key} = {}\n", quoted(value)))
-            .unwrap_or_default()
+        value.map_or_default(|value| format!("{key} = {}\n", quoted(value)))
     };
     let ca = options
         .acme_ca

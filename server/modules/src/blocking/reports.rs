@@ -64,15 +64,14 @@ fn read(item: &Element, reporter: &AccountInfo, time: Millis, router: &Router) -
         .attribute("reason")
         .filter(|reason| !reason.is_empty())
     {
-        Some(reason) => Some(reason.strip_prefix("urn:xmpp:reporting:").unwrap_or(reason)),
+        Some(reason) => Some(reason.trim_prefix("urn:xmpp:reporting:")),
         None => ["spam", "abuse"]
             .into_iter()
             .find(|reason| report.find(reason, report.ns()).is_some()),
     };
     let text = report
         .find("text", report.ns())
-        .map(Element::content)
-        .unwrap_or_default();
+        .map_or_default(Element::content);
     let ids = report
         .elements()
         .filter(|element| element.is("stanza-id", ns::STANZA_ID));

@@ -116,8 +116,7 @@ impl PresenceTracker {
     pub fn sessions(&self, pair: &Pair) -> Vec<SessionId> {
         self.by_pair
             .get(pair)
-            .map(|viewers| viewers.sessions.keys().copied().collect())
-            .unwrap_or_default()
+            .map_or_default(|viewers| viewers.sessions.keys().copied().collect())
     }
 
     pub fn of_session(&self, session: SessionId) -> impl Iterator<Item = (&Jid, &TrackedPresence)> {

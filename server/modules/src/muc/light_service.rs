@@ -119,8 +119,7 @@ pub fn join_refusal(room: &BareJid, config: &Config, router: &Router) -> StanzaE
         .map(|(_, host)| config.service_domain(HostedService::Muc, host));
     let hint = muc
         .filter(|muc| router.has_rooms_at(muc))
-        .map(|muc| format!("; use {muc}"))
-        .unwrap_or_default();
+        .map_or_default(|muc| format!("; use {muc}"));
     StanzaError::feature_not_implemented().with_text(format!(
         "{service} is a MUC Light service, whose rooms cannot be joined{hint}"
     ))

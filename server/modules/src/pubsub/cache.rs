@@ -237,8 +237,7 @@ impl Cache {
         let remember = |account: &BareJid| {
             let (items, bytes) = found
                 .remove(account)
-                .map(|(items, bytes)| (Arc::new(items), bytes))
-                .unwrap_or_default();
+                .map_or_default(|(items, bytes)| (Arc::new(items), bytes));
             if cacheable(account)
                 && last.cleared <= events_before
                 && last.last_event.get(&last.bucket_of(account)) <= Some(&events_before)

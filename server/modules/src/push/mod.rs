@@ -141,8 +141,7 @@ impl Push {
                 // there.
                 let directed = own
                     .and_then(local)
-                    .map(|session| session.directed())
-                    .unwrap_or_default();
+                    .map_or_default(|session| session.directed());
                 let address = directed
                     .iter()
                     .find(|to| to.is_full() && to.bare_str() == notification.from.bare_str());

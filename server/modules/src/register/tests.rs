@@ -43,8 +43,7 @@ async fn set(server: &TestServer, from: &str, query: &str) -> String {
     assert_eq!(reply.id.as_deref(), Some("r"));
     reply
         .error()
-        .map(|error| error.condition.as_str().to_owned())
-        .unwrap_or_default()
+        .map_or_default(|error| error.condition.as_str().to_owned())
 }
 
 /// Section 3.1.

@@ -347,7 +347,7 @@ impl Client {
     /// Sends an IQ with this child, and checks the reply's envelope. Returns the reply's payload,
     /// or the error's type and condition.
     pub async fn send_iq(&mut self, type_: &str, to: Option<&str>, child: &str) -> String {
-        let to_attribute = to.map(|to| format!(" to='{to}'")).unwrap_or_default();
+        let to_attribute = to.map_or_default(|to| format!(" to='{to}'"));
         self.send(&format!(
             "<iq id='asked' type='{type_}'{to_attribute}>{child}</iq>"
         ))

@@ -244,11 +244,8 @@ fn claim(names: &mut HashMap<String, Candidates>, name: &str, claim: Claim, inde
 /// Converts a domain to the lower-case ASCII form of certificates and SNI, and removes the brackets
 /// of an IPv6 address. A name without such a form is returned unchanged.
 pub fn ascii(host: &str) -> Cow<'_, str> {
-    let host = host.strip_suffix('.').unwrap_or(host);
-    if let Some(address) = host
-        .strip_prefix('[')
-        .and_then(|rest| rest.strip_suffix(']'))
-    {
+    let host = host.trim_suffix('.');
+    if let Some(address) = host.strip_circumfix('[', ']') {
         return Cow::Borrowed(address);
     }
     if host

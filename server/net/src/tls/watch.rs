@@ -94,12 +94,8 @@ impl WatchedCertificates {
             hosts: hosts.iter().map(|host| host.as_str().to_owned()).collect(),
             data_dir: data_dir.to_owned(),
             pairs: Vec::new(),
-            stored: before
-                .map(|before| before.stored.clone())
-                .unwrap_or_default(),
-            issued: before
-                .map(|before| before.issued.clone())
-                .unwrap_or_default(),
+            stored: before.map_or_default(|before| before.stored.clone()),
+            issued: before.map_or_default(|before| before.issued.clone()),
             uses_acme: settings.acme.enabled,
             self_signed: settings.certificates.is_empty(),
             renew_after: 0,

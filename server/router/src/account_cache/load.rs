@@ -95,11 +95,7 @@ impl Accounts {
         let mut info = AccountInfo {
             banned: record.banned,
             privacy,
-            archive: record
-                .archive
-                .as_deref()
-                .map(Preferences::read)
-                .unwrap_or_default(),
+            archive: record.archive.as_deref().map_or_default(Preferences::read),
             push: push.unwrap_or_default().devices(),
             roster: record.roster_version,
             has_roster: record.roster.is_some(),

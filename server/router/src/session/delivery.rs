@@ -89,9 +89,7 @@ impl Delivery {
     pub fn copy(stanza: Stanza, time: Millis, of: Option<&Arc<Delivery>>) -> Delivery {
         let saved = of.and_then(|original| original.saved);
         let original = of.filter(|_| saved.is_none()).cloned();
-        let trace = of
-            .map(|original| original.trace.clone())
-            .unwrap_or_default();
+        let trace = of.map_or_default(|original| original.trace.clone());
         Delivery {
             saved,
             copy: true,

@@ -453,8 +453,7 @@ impl Session {
             .lock()
             .directed
             .as_ref()
-            .map(|d| d.iter().cloned().collect())
-            .unwrap_or_default()
+            .map_or_default(|d| d.iter().cloned().collect())
     }
 
     /// Returns whether the session has sent directed presence to exactly this JID.
@@ -512,8 +511,7 @@ impl Session {
             .lock()
             .directed_from
             .as_ref()
-            .map(|d| d.iter().cloned().collect())
-            .unwrap_or_default()
+            .map_or_default(|d| d.iter().cloned().collect())
     }
 
     /// Removes and returns the senders of directed presence that `which` selects.
@@ -531,8 +529,7 @@ impl Session {
             .lock()
             .directed
             .take()
-            .map(|d| d.into_iter().collect())
-            .unwrap_or_default()
+            .map_or_default(|d| d.into_iter().collect())
     }
 
     /// Ends the session: it accepts no more stanzas, and its task processes those that remain. The

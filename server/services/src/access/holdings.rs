@@ -106,7 +106,7 @@ impl Access {
         if stored.registrations.is_empty() && stored.endpoints.is_empty() {
             return Ok(0);
         }
-        let own = kept.map(Session::push_registrations).unwrap_or_default();
+        let own = kept.map_or_default(Session::push_registrations);
         let removed = AtomicU64::new(0);
         let unregister = |record: &mut PushRecord| {
             let before = record.registrations.len();

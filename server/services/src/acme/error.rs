@@ -121,7 +121,7 @@ pub(super) fn describe(kind: Option<&str>, detail: Option<&str>) -> String {
             .collect()
     };
     let kind = kind.unwrap_or("unknown error");
-    let kind = printable(kind.strip_prefix(PROBLEM_PREFIX).unwrap_or(kind));
+    let kind = printable(kind.trim_prefix(PROBLEM_PREFIX));
     detail.map_or_else(
         || kind.clone(),
         |detail| format!("{} ({kind})", printable(detail)),

@@ -186,10 +186,7 @@ impl Records<'_> {
     /// Saves a record, merging in the requests that have arrived since it was read.
     pub async fn save(self, domain: &str, record: &mut Record) -> Result<(), StoreError> {
         let merge = |stored: &mut Option<Record>| {
-            record.requested = stored
-                .as_ref()
-                .map(|stored| stored.requested)
-                .unwrap_or_default();
+            record.requested = stored.as_ref().map_or_default(|stored| stored.requested);
             *stored = Some(record.clone());
         };
         CERTIFICATES.update(self.router, domain, merge).await

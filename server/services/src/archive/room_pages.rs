@@ -175,7 +175,7 @@ impl RoomPages {
         let (since, clearings) = (Instant::now(), self.begin_read());
         let mut page = SharedPage::read(room, limit, router).await?;
         if clearings.is_some() && router.is_exact_since(since) {
-            page.share_parsed(earlier.map(|entry| entry.page).unwrap_or_default());
+            page.share_parsed(earlier.map_or_default(|entry| entry.page));
             let page = page.clone();
             let entry = Entry {
                 page,

@@ -203,9 +203,7 @@ impl Device {
             .agent
             .clone()
             .filter(|_| config.modules.devices.keep_names);
-        (self.software, self.name) = agent
-            .map(|agent| (agent.software, agent.device))
-            .unwrap_or_default();
+        (self.software, self.name) = agent.map_or_default(|agent| (agent.software, agent.device));
         if inline.invalidate {
             self.current = None;
             self.next = None;

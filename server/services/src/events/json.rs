@@ -14,7 +14,7 @@ impl Object {
 
     /// Adopts an object that was serialized without white space, unless it is empty.
     pub fn from_json(json: &str) -> Option<Object> {
-        let members = json.strip_prefix('{')?.strip_suffix('}')?;
+        let members = json.strip_circumfix('{', '}')?;
         (!members.is_empty()).then(|| Object(format!(",{members}").into()))
     }
 

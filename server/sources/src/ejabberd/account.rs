@@ -22,7 +22,7 @@ pub fn private_xml(element: Element) -> AccountData {
         return AccountData::PrivateXml(element);
     }
     let reason = element.find("reason", BAN_NAMESPACE);
-    AccountData::Ban(reason.map(Element::content).unwrap_or_default())
+    AccountData::Ban(reason.map_or_default(Element::content))
 }
 
 /// Converts a row of private XML. An unreadable reason must not lift a ban.

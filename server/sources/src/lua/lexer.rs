@@ -39,7 +39,7 @@ impl<'a> Lexer<'a> {
     pub fn new(source: &'a [u8]) -> Lexer<'a> {
         Lexer {
             source,
-            rest: source.strip_prefix(BYTE_ORDER_MARK).unwrap_or(source),
+            rest: source.trim_prefix(BYTE_ORDER_MARK),
             token_start: 0,
         }
     }

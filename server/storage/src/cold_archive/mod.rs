@@ -112,8 +112,7 @@ impl TieredStore {
     pub fn location(&self) -> String {
         self.backends
             .first()
-            .map(|blobs| blobs.location())
-            .unwrap_or_default()
+            .map_or_default(|blobs| blobs.location())
     }
 
     /// Returns the catalogue. `new` has checked that it exists.

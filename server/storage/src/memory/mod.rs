@@ -251,8 +251,7 @@ impl Rosters for MemoryStore {
         self.read(|state| {
             let roster = state
                 .owned(owner)
-                .map(|record| record.roster.all())
-                .unwrap_or_default();
+                .map_or_default(|record| record.roster.all());
             self.roster_rows
                 .fetch_add(roster.items.len(), Ordering::Relaxed);
             Ok(roster)
@@ -281,8 +280,7 @@ impl Rosters for MemoryStore {
         self.read(|state| {
             let requests = state
                 .owned(owner)
-                .map(|record| record.roster.requests())
-                .unwrap_or_default();
+                .map_or_default(|record| record.roster.requests());
             self.roster_rows
                 .fetch_add(requests.len(), Ordering::Relaxed);
             Ok(requests)

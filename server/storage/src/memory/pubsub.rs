@@ -58,8 +58,7 @@ impl PubsubStore for MemoryStore {
             let mut items = state
                 .pubsub
                 .numbered(filter.node)
-                .map(|node| node.items.clone())
-                .unwrap_or_default();
+                .map_or_default(|node| node.items.clone());
             items.retain(|item| {
                 item.sequence > filter.after
                     && item.sequence < filter.before
@@ -206,8 +205,7 @@ impl State {
         let before = write
             .changes
             .first()
-            .map(|change| self.pubsub.usage(&change.at))
-            .unwrap_or_default();
+            .map_or_default(|change| self.pubsub.usage(&change.at));
         let mut after = before;
         let mut nodes = Vec::new();
         let mut changed = Vec::new();

@@ -155,7 +155,7 @@ fn with_file_headers(
 /// section 13.1.2).
 fn matches_etag(known: &str, etag: &str) -> bool {
     let mut tags = known.split(',').map(|tag| tag.trim());
-    tags.any(|tag| tag == "*" || tag.strip_prefix("W/").unwrap_or(tag) == etag)
+    tags.any(|tag| tag == "*" || tag.trim_prefix("W/") == etag)
 }
 
 #[cfg(test)]

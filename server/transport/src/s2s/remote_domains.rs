@@ -175,8 +175,7 @@ impl RemoteDomains {
         self.live
             .lock()
             .get(theirs)
-            .map(|domain| domain.streams.clone())
-            .unwrap_or_default()
+            .map_or_default(|domain| domain.streams.clone())
     }
 
     /// Returns all streams. A stream that serves several domains is listed once for each.

@@ -391,10 +391,7 @@ impl Scanner {
     fn end_tag(&mut self) -> Result<Option<Frame>, StreamError> {
         let frame = self.input_buffer.frame();
         let tag = frame.get(self.lexer.tag_at..).unwrap_or_default();
-        let name = tag
-            .strip_prefix("</")
-            .and_then(|rest| rest.strip_suffix('>'))
-            .unwrap_or_default();
+        let name = tag.strip_circumfix("</", '>').unwrap_or_default();
         let name = name.trim_end_matches(chars::SPACE);
         let opened_as = match self.open.last() {
             Some(at) => tag_name(frame.get(*at as usize..).unwrap_or_default(), name.len()),

@@ -94,7 +94,7 @@ pub(super) async fn change(
 ) -> Result<ChangedConfig, Refusal> {
     let room = arguments.room.find(admin)?;
     let form = ConfigForm::read(&room).await?;
-    let changes = arguments.config.map(|json| json.0).unwrap_or_default();
+    let changes = arguments.config.map_or_default(|json| json.0);
     let mut settings = changes.to_settings(&NamedConfig::new(&form));
     settings.extend(arguments.set);
     let submitted = form.submit(&settings)?;

@@ -163,7 +163,7 @@ async fn is_expired(
 pub async fn create_partitions(pool: &Pool) -> Result<Vec<String>, StoreError> {
     let create = "SELECT meerkat_make_months() WHERE NOT EXISTS (SELECT FROM message_rest)";
     let created: Option<(Vec<String>,)> = retry(pool, || sqlx::query_as(create)).await?;
-    Ok(created.map(|row| row.0).unwrap_or_default())
+    Ok(created.map_or_default(|row| row.0))
 }
 
 /// Calls a function of the schema that gives up if it cannot lock the tables quickly.

@@ -37,7 +37,7 @@ pub async fn apply(
     for change in &write.changes {
         plans.push(plan(sql, change).await?);
     }
-    let before = plans.first().map(|plan| plan.usage).unwrap_or_default();
+    let before = plans.first().map_or_default(|plan| plan.usage);
     let mut after = before;
     for (change, plan) in write.changes.iter().zip(&plans) {
         let stays = u64::from(change.removal != Removal::Node && !change.leaves_account);

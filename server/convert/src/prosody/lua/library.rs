@@ -108,7 +108,7 @@ fn format(pattern: &str, values: &[Value]) -> Option<Value> {
 fn split(text: &str, pattern: &str) -> Option<Value> {
     let separators = match pattern.trim_matches(['(', ')']) {
         "%S+" => "%s",
-        class => class.strip_prefix("[^")?.strip_suffix("]+")?,
+        class => class.strip_circumfix("[^", "]+")?,
     };
     let separators = separators.replace("%s", " \t\r\n");
     if separators.contains(['%', '-', ']']) {

@@ -119,8 +119,7 @@ impl Room {
         let codes = self
             .state()
             .zip(before)
-            .map(|(now, before)| now.codes_since(before, logging))
-            .unwrap_or_default();
+            .map_or_default(|(now, before)| now.codes_since(before, logging));
         if !codes.is_empty() {
             self.publish(Entry::Notice(
                 Audience::All,

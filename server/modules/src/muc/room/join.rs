@@ -437,11 +437,9 @@ impl Room {
 fn join_uri(room: &Jid) -> String {
     let local = room
         .local()
-        .map(|local| percent::encode(local) + "@")
-        .unwrap_or_default();
+        .map_or_default(|local| percent::encode(local) + "@");
     let nick = room
         .resource()
-        .map(|nick| format!("/{}", percent::encode(nick)))
-        .unwrap_or_default();
+        .map_or_default(|nick| format!("/{}", percent::encode(nick)));
     format!("xmpp:{local}{}{nick}?join", room.domain())
 }

@@ -275,9 +275,7 @@ impl Room {
     ) -> Result<Changes, StanzaError> {
         let own = actor.jid.bare();
         let mut changes = Changes::new();
-        let users: Vec<&Element> = list
-            .map(|list| list.elements().collect())
-            .unwrap_or_default();
+        let users: Vec<&Element> = list.map_or_default(|list| list.elements().collect());
         for user in users {
             let jid = item_jid(user).filter(|jid| {
                 user.name() == "user"

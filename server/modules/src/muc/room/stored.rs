@@ -291,8 +291,7 @@ impl Room {
                 .and_then(|known| known.reason.clone()),
             hats: known
                 .filter(|_| affiliation != Affiliation::Outcast)
-                .map(|known| known.hats.clone())
-                .unwrap_or_default(),
+                .map_or_default(|known| known.hats.clone()),
             offline: known
                 .and_then(|known| known.offline)
                 .filter(|_| affiliation >= Affiliation::Member),

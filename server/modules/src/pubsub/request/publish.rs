@@ -183,7 +183,7 @@ impl Request {
         PubsubItem::new(
             id,
             self.from.bare_str(),
-            payload.map(Element::to_xml).unwrap_or_default().into(),
+            payload.map_or_default(Element::to_xml).into(),
             self.time,
         )
     }

@@ -89,10 +89,7 @@ impl ClientCertificate {
     /// Returns the accounts of a domain that one field names. A common name may be a localpart.
     /// Characters that a JID forbids are escaped (XEP-0106).
     pub fn accounts(&self, field: CertificateField, domain: &str) -> Vec<BareJid> {
-        let names = self
-            .parsed()
-            .map(|it| names(&it, field))
-            .unwrap_or_default();
+        let names = self.parsed().map_or_default(|it| names(&it, field));
         let jids = names.iter().filter_map(|name| {
             let (local, own) = match name.split_once('@') {
                 None if field == CertificateField::CommonName => (name.as_str(), domain),
@@ -113,7 +110,7 @@ impl ClientCertificate {
     pub fn describe(&self) -> String {
         let text =
             |it: X509Certificate| format!("{} ({})", it.subject(), it.raw_serial_as_string());
-        printable(&self.parsed().map(text).unwrap_or_default())
+        printable(&self.parsed().map_or_default(text))
     }
 
     pub(super) fn set_chain_end(&self, end: i64) {

@@ -50,7 +50,7 @@ pub fn stores(
 }
 
 pub fn location(store: &Store, user: Option<&str>) -> Location {
-    let user = user.map(|user| format!(" user={user}")).unwrap_or_default();
+    let user = user.map_or_default(|user| format!(" user={user}"));
     let key = format!("host={} store={}{user}", store.host, store.name);
     Location::row(table_of(store.shape), key.escape_debug())
 }

@@ -308,8 +308,7 @@ impl SimulatedClient {
             let from = stanza
                 .from
                 .as_ref()
-                .map(|from| from.as_str().to_owned())
-                .unwrap_or_default();
+                .map_or_default(|from| from.as_str().to_owned());
             match (stanza.kind, stanza.type_) {
                 (Kind::Message, Type::Chat) => {
                     let number = stanza
