@@ -188,6 +188,7 @@ async fn start(
         identity: None,
         software: String::new(),
         version: table.watch_version(),
+        supported: cluster::wire::OLDEST..=cluster::wire::READS,
         listen: "127.0.0.1:0".parse().expect("an address"),
         proof: Proof::Cookie("a long and random cookie".into()),
         raft: Handle::current(),

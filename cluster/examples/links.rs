@@ -79,6 +79,7 @@ fn node(number: u32) -> Node {
         identity: None,
         software: String::new(),
         version: SessionTable::default().watch_version(),
+        supported: cluster::wire::OLDEST..=cluster::wire::READS,
         listen: "127.61.1.1:0".parse().expect("an address"),
         proof: Proof::Cookie("a long and random cookie".into()),
         raft: raft.handle().clone(),

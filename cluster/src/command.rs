@@ -146,7 +146,7 @@ pub struct LostSession {
 /// ```text
 /// version | node | boot | number | count | count x command
 /// command: tag | number of the session (O P C R M) | presence (P R) | jid (O P C R M) | node, number (M)
-///          tag | start (U)      tag | node | boot (D)     tag | node (X)     tag | version (V; from version 2 on)
+///          tag | start (U)      tag | node | boot (D)     tag | node (X)     tag | version (V)
 /// ```
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Batch {
@@ -168,9 +168,7 @@ pub const BATCH_MAX_COMMANDS: usize = 512;
 impl Batch {
     /// Creates a batch that announces the newest version a node supports.
     ///
-    /// The batch has no commands and carries the version in its boot field. A version 1 node
-    /// appends it to its log and ignores it, because it never checks the boot of a batch with
-    /// number 0.
+    /// The batch has no commands and carries the version in its boot field.
     pub fn version_announcement(node: NodeId, reads: u8) -> Batch {
         Batch {
             node,

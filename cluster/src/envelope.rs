@@ -3,17 +3,15 @@
 //! ```text
 //! version | kind | ...
 //! request: R + Raft RPC   P + batch   J + node, name, address   L + node (leave)   T + node (lead)
-//!          V + version (raise the cluster version; since version 2)
-//!          S + record   I (read index; both since version 4)
+//!          V + version (raise the cluster version)   S + record   I (read index)   E (end of the log)
 //!          C + has store, is draining, lag, exclusion, silent nodes, closed nodes
-//!          E (end of the log; both since version 7)
 //! reply:   R + Raft RPC   Y (done)    N + leader, if known   T (retry)   X (sender was removed)
 //!          I + index       C + exclusion, committed index
 //! ```
 
 use bytes::Bytes;
 
-use crate::wire::{Malformed, REPORTS, Reader, put_bytes, put_number, put_option, put_text};
+use crate::wire::{Malformed, Reader, put_bytes, put_number, put_option, put_text};
 use crate::{Exclusion, NodeAddress, NodeId};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -26,7 +24,7 @@ pub(crate) enum LeaderRequest {
     Remove { node: NodeId },
     /// Transfer leadership to the node.
     Lead { node: NodeId },
-    /// Raise the cluster version. Sent only to a leader that supports version 2.
+    /// Raise the cluster version.
     Upgrade { version: u8 },
     /// Append this record to the log.
     Append(Bytes),
@@ -162,16 +160,9 @@ pub(crate) fn read_request(bytes: Bytes) -> Result<IncomingRequest, Malformed> {
 }
 
 impl LeaderRequest {
-    /// Encodes the request in the cluster version, or in the version that introduced the request if
-    /// that is newer.
+    /// Encodes the request in the cluster version.
     pub fn encode(&self, version: u8) -> Bytes {
-        let since = match self {
-            LeaderRequest::Upgrade { .. } => 2,
-            LeaderRequest::Append(_) | LeaderRequest::ReadIndex => 4,
-            LeaderRequest::Report(_) | LeaderRequest::EndIndex => REPORTS,
-            _ => 1,
-        };
-        let mut out = vec![version.max(since)];
+        let mut out = vec![version];
         match self {
             LeaderRequest::Propose(batch) => {
                 out.push(b'P');
@@ -286,50 +277,57 @@ mod tests {
     use super::*;
     use crate::wire::READS;
 
-    /// These bytes must never change: version 1 nodes send them.
+    /// These bytes must never change: the previous release sends them.
     #[test]
-    fn version_1_envelopes_keep_their_encoding() {
+    fn envelopes_keep_their_encoding() {
         let peer = NodeAddress {
             name: "meerkat@a".into(),
             address: "a:4369".into(),
         };
-        let requests: [(LeaderRequest, &[u8]); 4] = [
+        let requests: [(LeaderRequest, &[u8]); 7] = [
             (
                 LeaderRequest::Propose(Bytes::from_static(b"batch")),
-                b"\x01P\x05batch",
+                b"\x07P\x05batch",
             ),
             (
                 LeaderRequest::Join {
                     node: NodeId(4),
                     peer,
                 },
-                b"\x01J\x04\x09meerkat@a\x06a:4369",
+                b"\x07J\x04\x09meerkat@a\x06a:4369",
             ),
             (
                 LeaderRequest::Remove { node: NodeId(300) },
-                b"\x01L\xac\x02",
+                b"\x07L\xac\x02",
             ),
-            (LeaderRequest::Lead { node: NodeId(2) }, b"\x01T\x02"),
+            (LeaderRequest::Lead { node: NodeId(2) }, b"\x07T\x02"),
+            (LeaderRequest::Upgrade { version: 8 }, b"\x07V\x08"),
+            (
+                LeaderRequest::Append(Bytes::from_static(b"record")),
+                b"\x07S\x06record",
+            ),
+            (LeaderRequest::ReadIndex, b"\x07I"),
         ];
         for (request, stored) in requests {
-            assert_eq!(request.encode(1), stored);
+            assert_eq!(request.encode(7), stored);
             let Ok(IncomingRequest::Leader(read)) = read_request(Bytes::from_static(stored)) else {
                 panic!("{request:?}")
             };
             assert_eq!(read, request);
         }
-        let replies: [(LeaderReply, &[u8]); 5] = [
-            (LeaderReply::Done, b"\x01Y"),
-            (LeaderReply::NotLeader(None), b"\x01N\0"),
-            (LeaderReply::NotLeader(Some(NodeId(3))), b"\x01N\x01\x03"),
-            (LeaderReply::RetryLater, b"\x01T"),
-            (LeaderReply::Removed, b"\x01X"),
+        let replies: [(LeaderReply, &[u8]); 6] = [
+            (LeaderReply::Done, b"\x07Y"),
+            (LeaderReply::NotLeader(None), b"\x07N\0"),
+            (LeaderReply::NotLeader(Some(NodeId(3))), b"\x07N\x01\x03"),
+            (LeaderReply::RetryLater, b"\x07T"),
+            (LeaderReply::Removed, b"\x07X"),
+            (LeaderReply::Index(300), b"\x07I\xac\x02"),
         ];
         for (reply, stored) in replies {
-            assert_eq!(reply.encode(1), stored);
+            assert_eq!(reply.encode(7), stored);
             assert_eq!(LeaderReply::decode(Bytes::from_static(stored)), Ok(reply));
         }
-        assert_eq!(encode_raft(1, |out| out.push(b'?')), &b"\x01R?"[..]);
+        assert_eq!(encode_raft(7, |out| out.push(b'?')), &b"\x07R?"[..]);
         let future_version = [READS + 1, b'P', 0];
         assert!(
             read_request(Bytes::copy_from_slice(&future_version)).is_err(),
@@ -337,42 +335,9 @@ mod tests {
         );
     }
 
-    /// These bytes must never change: version 2 nodes send them.
+    /// These bytes must never change: the previous release sends them.
     #[test]
-    fn version_2_request_keeps_its_encoding() {
-        let request = LeaderRequest::Upgrade { version: 3 };
-        assert_eq!(
-            request.encode(1),
-            &b"\x02V\x03"[..],
-            "encoded as version 2 even in a version 1 cluster"
-        );
-        let read = read_request(Bytes::from_static(b"\x02V\x03"));
-        assert_matches!(read, Ok(IncomingRequest::Leader(read)) if read == request);
-    }
-
-    /// These bytes must never change: version 4 nodes send them.
-    #[test]
-    fn version_4_envelopes_keep_their_encoding() {
-        let requests: [(LeaderRequest, &[u8]); 2] = [
-            (
-                LeaderRequest::Append(Bytes::from_static(b"record")),
-                b"\x04S\x06record",
-            ),
-            (LeaderRequest::ReadIndex, b"\x04I"),
-        ];
-        for (request, stored) in requests {
-            assert_eq!(request.encode(1), stored);
-            let read = read_request(Bytes::from_static(stored));
-            assert_matches!(read, Ok(IncomingRequest::Leader(read)) if read == request);
-        }
-        let stored = Bytes::from_static(b"\x04I\xac\x02");
-        assert_eq!(LeaderReply::Index(300).encode(4), stored);
-        assert_eq!(LeaderReply::decode(stored), Ok(LeaderReply::Index(300)));
-    }
-
-    /// These bytes must never change: version 7 nodes send them.
-    #[test]
-    fn version_7_envelopes_keep_their_encoding() {
+    fn reports_keep_their_encoding() {
         let request = LeaderRequest::Report(Report {
             has_store: true,
             is_draining: false,

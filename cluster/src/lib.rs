@@ -240,7 +240,7 @@ pub trait Cluster: Send + Sync {
     /// Records the [`Cluster::position`] of another node.
     fn observe_position(&self, _position: u64) {}
     /// Waits until the local table includes every change that was committed before this call. It adds
-    /// nothing to the log, and needs cluster version 4.
+    /// nothing to the log.
     fn catch_up(&self) -> Fut<'_, Result<(), ClusterError>> {
         Box::pin(std::future::ready(Ok(())))
     }
@@ -269,8 +269,8 @@ pub trait Cluster: Send + Sync {
     /// Returns the cluster version, in which all data between nodes is encoded. Cheap; reads local
     /// memory only.
     ///
-    /// Every member supports this version; `wire.rs` lists what each version adds. Do not send data
-    /// that needs a later version until the cluster has reached it.
+    /// It is never below [`wire::OLDEST`], and every reachable node supports it. Do not send data that
+    /// needs a later version until the cluster has reached it.
     fn version(&self) -> u8 {
         wire::READS
     }

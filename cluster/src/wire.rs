@@ -7,41 +7,24 @@
 //! chosen per recipient, because a batch goes into the log of every node, and a peer message may be
 //! rerouted.
 //!
-//! Each version adds the following:
+//! A cluster works in a version from [`OLDEST`] to [`READS`]. Its leader raises an earlier one before
+//! it does anything else (`member/upgrade.rs`), so earlier versions occur only in stored logs and
+//! snapshots, and in the election before that. `docs/development/formats.md` lists their contents.
 //!
-//! ```text
-//! 1  the format of the first release
-//! 2  the command V and the request V, which raise the version (`command.rs`, `envelope.rs`)
-//! 3  claims in the session table (`owner_node.rs`); peer messages for routes to other servers and
-//!    components, for MUC rooms and for PubSub
-//! 4  peer messages that go only to the nodes concerned, and the notice of an orderly stop; the
-//!    confirmation of account invalidations; records in the log, their requests S and I, and calls
-//!    (`member/records.rs`, `links/calls.rs`)
-//! 5  room events, in the store's records and in the outbox
-//! 6  the running hash of the log, in requests and snapshots; comparisons of the store's copies;
-//!    idempotency keys and report events in the store's records; room requests with a key, an author,
-//!    a management operation or effects that the filter must approve
-//! 7  the request C, by which a node reports its condition to the leader (`member/reporting.rs`), and the
-//!    request E; the transfer of hibernating sessions; the sender's log position in peer messages;
-//!    leases for cached data; compact rows in the store's records
-//! ```
-//!
-//! Add any new or changed command, request or peer message to the newest version in this table.
-//! Once a version has been released it is frozen; start the next one here and in `READS`. Before
-//! sending a new format, check `Cluster::version` or await `Cluster::until_version`.
+//! A released version is frozen. For a new or changed command, request or peer message, start the
+//! next one in `READS`, and check `Cluster::version` or await `Cluster::until_version` before sending.
 
 use bytes::Bytes;
 use xmpp_core::Jid;
 
 /// The version of a cluster whose log contains no upgrade.
 pub const FIRST: u8 = 1;
-/// The newest version that this build supports, and the version of a new cluster. All earlier
-/// versions are supported too, because they may be on disk.
+/// The oldest version in which this build serves: the newest of the previous release.
+pub const OLDEST: u8 = 7;
+/// The newest version that this build supports, and the version of a new cluster.
 pub const READS: u8 = 7;
 /// The first version in which the log has a running hash.
 pub const HASHED: u8 = 6;
-/// The first version in which nodes report their condition to the leader.
-pub(crate) const REPORTS: u8 = 7;
 
 /// The input is not valid in the version that it declares.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]

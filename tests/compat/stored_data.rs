@@ -83,7 +83,7 @@ fn old_sqlite_server_becomes_the_first_node_and_the_second_has_all_data() {
 }
 
 /// Returns the environment of a cluster node with this address.
-pub fn node_variables(address: &str) -> Vec<(&str, &str)> {
+fn node_variables(address: &str) -> Vec<(&str, &str)> {
     vec![
         ("CLUSTER_COOKIE", "the secret of both nodes"),
         ("MEERKAT__CLUSTER__LISTEN", address),

@@ -115,27 +115,6 @@ impl Fixture {
         }
     }
 
-    /// Returns the schema version, using the first release's query.
-    pub async fn version_for_released(&self) -> i64 {
-        match &self.location {
-            Location::Memory => 0,
-            Location::Replicated(_) => panic!("the first release has no replicated store"),
-            Location::Sqlite(folder) => {
-                let mut connection = connect_sqlite(folder.path()).await;
-                let version = sqlx::query_scalar("PRAGMA user_version")
-                    .fetch_one(&mut connection)
-                    .await;
-                version.expect("reads")
-            }
-            Location::Postgres { url } => {
-                let mut connection = PgConnection::connect(url).await.expect("connects");
-                let version = sqlx::query_scalar("SELECT version FROM meerkat_schema");
-                let version: i32 = version.fetch_one(&mut connection).await.expect("reads");
-                version.into()
-            }
-        }
-    }
-
     /// Opens a PostgreSQL store over TLS, with certificate verification.
     pub async fn postgres_over_tls() -> Fixture {
         Fixture::at(

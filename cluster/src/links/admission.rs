@@ -90,8 +90,11 @@ impl Inner {
         node_info: &NodeInfo,
         certificate: Option<&CertificateDer<'_>>,
     ) -> Result<u8, Reason> {
-        let version =
-            common_version(self.versions(), node_info.versions).ok_or(Reason::NoCommonVersion)?;
+        let version = match common_version(self.versions(), node_info.versions) {
+            // A starting node without an id has not read the cluster version from its log yet.
+            Err(Reason::Unfinished) if node_info.id.is_none() => *self.supported.start(),
+            common => common?,
+        };
         let is_named = certificate.is_some_and(|certificate| is_for(certificate, &node_info.name));
         if matches!(self.prover, Prover::Certificates) && !is_named {
             return Err(Reason::OtherName);

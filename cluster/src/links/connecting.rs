@@ -17,6 +17,7 @@ use super::log_limiter::is_private;
 use super::peer::PeerLink;
 use super::reason::{ConnectError, Reason};
 use super::{Bounds, Inner, request_client, sending};
+use crate::wire::FIRST;
 use crate::{NodeAddress, NodeId};
 
 /// Connects to `HOST:PORT`, trying each resolved address until a handshake succeeds.
@@ -102,11 +103,15 @@ async fn connect_to_address(
         }
     })?;
     set_closed(false);
-    let hello = Hello {
+    let mut hello = Hello {
         kind,
         node_info: inner.node_info(),
         to,
     };
+    // An older node then answers a probe, so that this one can tell which of the two is outdated.
+    if kind == ConnectionKind::Probe {
+        hello.node_info.versions.writes = FIRST;
+    }
     let link = handshake::initiate(inner, stream, &hello).await;
     // A proxy in front of a dead process accepts the connection, and then closes it.
     set_closed(matches!(link, Err(ConnectError::Unreachable(_))));

@@ -3,19 +3,19 @@
 //! ```text
 //! message: length (4 bytes) | bytes body | bytes proof
 //! hello:   "MRKT" | writes | reads | kind R, P, K or C | name | incarnation | software
-//!          | option id | option cluster | option id of the target node | ...
+//!          | option id | option cluster | option id of the target node | oldest | ...
 //! answer:  W | writes | reads | name | incarnation | software | option id | option cluster
-//!          | option last seq | ...
+//!          | option last seq | oldest | ...
 //!          X | reason
 //! ```
-//! Future versions may append to a body; trailing bytes are ignored. Numbers, text and options are
-//! encoded as in `wire.rs`.
+//! Releases up to 0.5 omit `oldest`. Future versions may append to a body; trailing bytes are
+//! ignored. Numbers, text and options are encoded as in `wire.rs`.
 
 use bytes::Bytes;
 
 use super::reason::Reason;
 use crate::NodeId;
-use crate::wire::{Malformed, Reader, put_bytes, put_number, put_option, put_text};
+use crate::wire::{FIRST, Malformed, Reader, put_bytes, put_number, put_option, put_text};
 
 /// Maximum size of a message on an unauthenticated connection.
 pub const MESSAGE_MAX_BYTES: usize = 4096;
@@ -43,6 +43,8 @@ pub struct Versions {
     pub writes: u8,
     /// The newest version that the node reads.
     pub reads: u8,
+    /// The oldest version in which the node serves.
+    pub oldest: u8,
 }
 
 /// The identity and versions that a node presents in the handshake.
@@ -75,11 +77,19 @@ pub enum HelloResponse {
     Refused(Reason),
 }
 
-/// Returns the newest version that both nodes read, or `None` if either cannot read the version
-/// that the other writes.
-pub fn common_version(ours: Versions, theirs: Versions) -> Option<u8> {
-    let newest = ours.reads.min(theirs.reads);
-    (newest >= ours.writes.max(theirs.writes)).then_some(newest)
+/// Returns the newest version that both nodes read, or the reason why they must not work together.
+pub fn common_version(ours: Versions, theirs: Versions) -> Result<u8, Reason> {
+    let (newest, current) = (ours.reads.min(theirs.reads), ours.writes.max(theirs.writes));
+    if theirs.reads < ours.oldest {
+        Err(Reason::TooOld)
+    } else if newest < current {
+        Err(Reason::NoCommonVersion)
+    } else if current.max(theirs.oldest) < ours.oldest {
+        // The peer would serve in a version in which this node does not.
+        Err(Reason::Unfinished)
+    } else {
+        Ok(newest)
+    }
 }
 
 /// Returns whether `name` is safe to display and to log.
@@ -104,6 +114,7 @@ impl Hello {
         });
         put_node_info(&mut out, &self.node_info);
         put_option(&mut out, self.to, put_id);
+        out.push(self.node_info.versions.oldest);
         out
     }
 
@@ -122,11 +133,13 @@ impl Hello {
             b'C' => ConnectionKind::Call,
             _ => return Err(Malformed),
         };
-        let node_info = read_node_info(&mut reader, versions)?;
+        let mut node_info = read_node_info(&mut reader, versions)?;
+        let to = reader.option(read_id)?;
+        node_info.versions.oldest = reader.byte().unwrap_or(FIRST);
         Ok(Hello {
             kind,
             node_info,
-            to: reader.option(read_id)?,
+            to,
         })
     }
 }
@@ -141,6 +154,7 @@ impl HelloResponse {
                 let mut out = vec![b'W', node_info.versions.writes, node_info.versions.reads];
                 put_node_info(&mut out, node_info);
                 put_option(&mut out, *last_received, put_number);
+                out.push(node_info.versions.oldest);
                 out
             }
             HelloResponse::Refused(reason) => vec![b'X', reason.byte()],
@@ -152,10 +166,12 @@ impl HelloResponse {
         match reader.byte()? {
             b'W' => {
                 let versions = read_versions(&mut reader)?;
-                let node_info = read_node_info(&mut reader, versions)?;
+                let mut node_info = read_node_info(&mut reader, versions)?;
+                let last_received = reader.option(Reader::number)?;
+                node_info.versions.oldest = reader.byte().unwrap_or(FIRST);
                 Ok(HelloResponse::Welcome {
                     node_info,
-                    last_received: reader.option(Reader::number)?,
+                    last_received,
                 })
             }
             b'X' => Ok(HelloResponse::Refused(Reason::from_byte(reader.byte()?))),
@@ -194,6 +210,7 @@ fn read_versions(reader: &mut Reader) -> Result<Versions, Malformed> {
     Ok(Versions {
         writes: reader.byte()?,
         reads: reader.byte()?,
+        oldest: FIRST,
     })
 }
 
@@ -231,13 +248,17 @@ fn read_id(reader: &mut Reader) -> Result<NodeId, Malformed> {
 mod tests {
     use super::*;
 
-    fn versions(writes: u8, reads: u8) -> Versions {
-        Versions { writes, reads }
+    fn versions(writes: u8, oldest: u8, reads: u8) -> Versions {
+        Versions {
+            writes,
+            reads,
+            oldest,
+        }
     }
 
     fn sample_node_info() -> NodeInfo {
         NodeInfo {
-            versions: versions(1, 1),
+            versions: versions(1, 1, 1),
             name: "meerkat@meerkat-0".into(),
             incarnation: 1_800_000_000_000_000,
             software: "0.1.0".into(),
@@ -246,9 +267,9 @@ mod tests {
         }
     }
 
-    /// These bytes must never change: version 1 nodes send them.
+    /// These bytes must never change: a node recognizes every release by them.
     #[test]
-    fn version_1_handshake_keeps_its_encoding() {
+    fn handshake_keeps_its_encoding() {
         let stored_hello =
             b"MRKT\x01\x01P\x11meerkat@meerkat-0\x80\x80\xe2\xc4\xf2\xa2\x99\x03\x050.1.0\
             \x01\x07\x01\x08identity\x01\x03";
@@ -257,7 +278,7 @@ mod tests {
             node_info: sample_node_info(),
             to: Some(NodeId(3)),
         };
-        assert_eq!(hello.encode(), stored_hello);
+        assert_eq!(hello.encode(), [&stored_hello[..], b"\x01"].concat());
         assert_eq!(Hello::decode(Bytes::from_static(stored_hello)), Ok(hello));
 
         let stored_welcome =
@@ -267,7 +288,7 @@ mod tests {
             node_info: sample_node_info(),
             last_received: Some(300),
         };
-        assert_eq!(welcome.encode(), stored_welcome);
+        assert_eq!(welcome.encode(), [&stored_welcome[..], b"\x01"].concat());
         assert_eq!(
             HelloResponse::decode(Bytes::from_static(stored_welcome)),
             Ok(welcome)
@@ -289,11 +310,14 @@ mod tests {
     fn hello_ignores_trailing_bytes_and_rejects_truncation() {
         let hello = Hello {
             kind: ConnectionKind::Raft,
-            node_info: sample_node_info(),
+            node_info: NodeInfo {
+                versions: versions(6, 7, 8),
+                ..sample_node_info()
+            },
             to: None,
         };
         let mut bytes = hello.encode();
-        for cut in 0..bytes.len() {
+        for cut in 0..bytes.len() - 1 {
             assert_eq!(
                 Hello::decode(Bytes::copy_from_slice(&bytes[..cut])),
                 Err(Malformed),
@@ -334,37 +358,25 @@ mod tests {
         );
     }
 
-    /// The stages are the versions that nodes present during a rolling upgrade, and after the
-    /// cluster version is raised.
     #[test]
-    fn each_release_is_compatible_with_its_predecessor() {
-        let stages = [
-            versions(1, 1),
-            versions(1, 2),
-            versions(2, 2),
-            versions(2, 3),
-            versions(3, 3),
-        ];
-        for pair in stages.windows(2) {
-            assert!(common_version(pair[0], pair[1]).is_some(), "{pair:?}");
+    fn nodes_work_together_only_in_a_version_in_which_both_serve() {
+        let (stopped_long_ago, current) = (versions(3, 7, 7), versions(7, 7, 7));
+        for (ours, theirs, expected) in [
+            (stopped_long_ago, versions(6, 1, 6), Err(Reason::TooOld)),
+            (current, versions(6, 1, 6), Err(Reason::TooOld)),
+            (stopped_long_ago, versions(6, 1, 7), Err(Reason::Unfinished)),
+            (stopped_long_ago, versions(7, 1, 7), Ok(7)),
+            (stopped_long_ago, versions(1, 7, 7), Ok(7)),
+            // A joining node of the previous release does not have the cluster version yet.
+            (current, versions(1, 1, 7), Ok(7)),
+            (current, versions(7, 7, 8), Ok(7)),
+            (current, versions(8, 7, 8), Err(Reason::NoCommonVersion)),
+        ] {
+            assert_eq!(
+                common_version(ours, theirs),
+                expected,
+                "{ours:?} {theirs:?}"
+            );
         }
-        assert_eq!(
-            common_version(stages[0], stages[2]),
-            None,
-            "the older node cannot read the version that the newer one writes"
-        );
-        assert!(
-            common_version(versions(2, 3), versions(1, 3)).is_some(),
-            "a joining node does not have the cluster version yet"
-        );
-    }
-
-    #[test]
-    fn common_version_is_the_newest_that_both_read() {
-        assert_eq!(common_version(versions(1, 1), versions(1, 1)), Some(1));
-        assert_eq!(common_version(versions(1, 2), versions(2, 3)), Some(2));
-        assert_eq!(common_version(versions(2, 3), versions(1, 2)), Some(2));
-        assert_eq!(common_version(versions(1, 1), versions(2, 3)), None);
-        assert_eq!(common_version(versions(3, 2), versions(1, 9)), None);
     }
 }

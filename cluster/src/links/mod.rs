@@ -35,6 +35,7 @@ mod write_queue;
 
 use std::collections::BTreeSet;
 use std::net::{IpAddr, SocketAddr};
+use std::ops::RangeInclusive;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -49,15 +50,15 @@ use tokio::task::JoinHandle;
 use tokio::time::Instant;
 
 use crate::transport::{Answers, Transport, TransportError};
-use crate::wire::READS;
 use crate::{EncodedMessage, Fut, MessageReceiver, MessageSender, NodeAddress, NodeId};
 use accepting::UnauthenticatedConnections;
 pub use admission::PeerPolicy;
 use calls::Calls;
 pub use calls::{CALL_MAX_BYTES, CallHandler};
 pub use connecting::lookup;
+pub use hello::Versions;
+pub(crate) use hello::common_version;
 use hello::{ConnectionKind, NodeInfo, is_valid_name};
-pub(crate) use hello::{Versions, common_version};
 use log_limiter::{LogLimiter, is_private};
 use peer::PeerLink;
 use proof::Prover;
@@ -117,6 +118,8 @@ pub struct LinksParts {
     /// The current cluster version (`SessionTable::watch_version`). Peers that do not support it
     /// are refused.
     pub version: watch::Receiver<u8>,
+    /// The versions in which this node serves: `wire::OLDEST..=wire::READS`, except in simulations.
+    pub supported: RangeInclusive<u8>,
     /// The address of the cluster port. Port 0 selects a free port.
     pub listen: SocketAddr,
     /// The credentials with which nodes authenticate each other.
@@ -147,6 +150,8 @@ pub struct ProbeReply {
     pub incarnation: u64,
     /// The node's software version.
     pub software: String,
+    /// The node's cluster version, and those that it supports.
+    pub versions: Versions,
 }
 
 /// The links of this node. Call [`Links::stop`] when done: the attached handlers and the links form
@@ -169,6 +174,7 @@ struct Inner {
     incarnation: u64,
     software: String,
     version: watch::Receiver<u8>,
+    supported: RangeInclusive<u8>,
     /// This node's id and cluster identity, once known.
     id_and_cluster: RwLock<(Option<NodeId>, Option<Bytes>)>,
     tls: Tls,
@@ -212,6 +218,21 @@ impl Links {
         parts: LinksParts,
         policy: Option<Arc<dyn PeerPolicy>>,
     ) -> Result<Arc<Links>, LinksError> {
+        let (listen_on, runtime) = (parts.listen, parts.messages.clone());
+        let mut links = Links::new(parts, policy)?;
+        let (listener, address) = listen(listen_on, &runtime).map_err(LinksError::Listen)?;
+        links.address = address;
+        let inner = &links.inner;
+        inner.spawn_essential(accepting::accept(inner.clone(), listener));
+        Ok(Arc::new(links))
+    }
+
+    /// Creates links that open no port, for [`Links::probe`].
+    pub fn outgoing(parts: LinksParts) -> Result<Links, LinksError> {
+        Links::new(parts, None)
+    }
+
+    fn new(parts: LinksParts, policy: Option<Arc<dyn PeerPolicy>>) -> Result<Links, LinksError> {
         if !is_valid_name(&parts.name) {
             return Err(LinksError::Name);
         }
@@ -220,12 +241,12 @@ impl Links {
         }
         let tls = tls::tls(&parts.proof)?;
         let prover = Prover::new(&parts.proof);
-        let (listener, address) = listen(&parts).map_err(LinksError::Listen)?;
         let inner = Arc::new(Inner {
             name: parts.name,
             incarnation: parts.incarnation,
             software: parts.software,
             version: parts.version,
+            supported: parts.supported,
             id_and_cluster: RwLock::new((parts.id, parts.identity)),
             tls,
             prover,
@@ -246,8 +267,8 @@ impl Links {
             is_stopping: watch::Sender::new(false),
             started: Instant::now(),
         });
-        inner.spawn_essential(accepting::accept(inner.clone(), listener));
-        Ok(Arc::new(Links { inner, address }))
+        let address = parts.listen;
+        Ok(Links { inner, address })
     }
 
     /// Returns the listening address, including the assigned port if port 0 was requested.
@@ -291,7 +312,7 @@ impl Links {
             cluster: identity,
             incarnation,
             software,
-            ..
+            versions,
         } = node_info;
         Ok(ProbeReply {
             id,
@@ -299,6 +320,7 @@ impl Links {
             identity,
             incarnation,
             software,
+            versions,
         })
     }
 
@@ -495,11 +517,11 @@ impl Inner {
         }
     }
 
-    /// Returns the version that this node writes, and the newest version that it reads.
     fn versions(&self) -> Versions {
         Versions {
             writes: *self.version.borrow(),
-            reads: READS,
+            reads: *self.supported.end(),
+            oldest: *self.supported.start(),
         }
     }
 
@@ -577,10 +599,10 @@ impl Inner {
     }
 }
 
-fn listen(parts: &LinksParts) -> std::io::Result<(TcpListener, SocketAddr)> {
-    let listener = std::net::TcpListener::bind(parts.listen)?;
+fn listen(address: SocketAddr, runtime: &Handle) -> std::io::Result<(TcpListener, SocketAddr)> {
+    let listener = std::net::TcpListener::bind(address)?;
     listener.set_nonblocking(true)?;
     let address = listener.local_addr()?;
-    let _guard = parts.messages.enter();
+    let _guard = runtime.enter();
     Ok((TcpListener::from_std(listener)?, address))
 }

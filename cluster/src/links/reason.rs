@@ -15,6 +15,12 @@ pub enum Reason {
     /// One node writes a cluster version that the other does not support.
     #[error("the cluster version was raised, and the older node does not support it")]
     NoCommonVersion,
+    /// The peer does not support the oldest version in which this node serves.
+    #[error("the other node's release is too old for a rolling upgrade")]
+    TooOld,
+    /// The peer supports that version, but still serves in an earlier one.
+    #[error("the other node runs the previous release, and the upgrade to that is not finished")]
+    Unfinished,
     /// The node was removed from the cluster.
     #[error("the node was removed from the cluster")]
     Removed,
@@ -41,7 +47,7 @@ pub enum Reason {
     OtherName,
 }
 
-const WIRE_CODES: [(Reason, u8); 11] = [
+const WIRE_CODES: [(Reason, u8); 13] = [
     (Reason::OtherCookie, 1),
     (Reason::OtherCluster, 2),
     (Reason::TakenId, 3),
@@ -53,6 +59,9 @@ const WIRE_CODES: [(Reason, u8); 11] = [
     (Reason::OtherNode, 9),
     (Reason::OtherAuthority, 10),
     (Reason::OtherName, 11),
+    (Reason::Unfinished, 12),
+    // The peer learns that it must be upgraded.
+    (Reason::TooOld, 4),
 ];
 
 impl Reason {
@@ -93,6 +102,13 @@ impl Reason {
             Reason::NoCommonVersion => {
                 "start the newer release on the refused node; `meerkatctl cluster status` on the other nodes shows \
                  the cluster version"
+            }
+            Reason::TooOld => {
+                "back up the data, stop all nodes of that release, install the new one on each, and start them"
+            }
+            Reason::Unfinished => {
+                "run `meerkatctl db migrate --finish` on every node, and wait until `meerkatctl cluster status` shows \
+                 the raised version; or back up the data, stop all nodes, install the new release, and start them"
             }
             Reason::Removed => "to let the node rejoin, run `meerkatctl cluster join` on it",
             Reason::NeedsSecret => {
@@ -151,7 +167,7 @@ mod tests {
 
     #[test]
     fn every_reason_round_trips_through_its_wire_code() {
-        for (reason, byte) in WIRE_CODES {
+        for (reason, byte) in WIRE_CODES.into_iter().filter(|it| it.0 != Reason::TooOld) {
             assert_eq!((reason.byte(), Reason::from_byte(byte)), (byte, reason));
         }
         assert_eq!(Reason::from_byte(200), Reason::NotReady);

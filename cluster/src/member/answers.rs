@@ -63,6 +63,9 @@ impl Inner {
         if leader != Some(self.id) {
             return LeaderReply::NotLeader(leader);
         }
+        if self.is_outdated() && !matches!(request, LeaderRequest::Upgrade { .. }) {
+            return LeaderReply::NotLeader(None);
+        }
         match request {
             LeaderRequest::Propose(batch) => {
                 let Some(number) = validate_proposal(from, &batch) else {

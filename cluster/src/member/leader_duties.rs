@@ -7,12 +7,11 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-use super::Inner;
 use super::exclusions::{Exclusions, Observation};
 use super::voters::{Health, choose_voters};
+use super::{Inner, upgrade};
 use crate::envelope::LeaderReply;
 use crate::raft::RaftStatus;
-use crate::wire::REPORTS;
 use crate::{Batch, Boot, Command, Exclusion, NodeId};
 
 const TICK: Duration = Duration::from_millis(100);
@@ -44,6 +43,12 @@ pub async fn run(inner: Arc<Inner>) {
         let has_quorum = status.has_quorum(&inner.settings);
         let guard = &inner.raft.guard;
         guard.set_quorum(has_quorum, status.voters.len(), status.membership_index);
+        if inner.is_outdated() {
+            if has_quorum {
+                upgrade::raise(&inner, inner.table.oldest()).await;
+            }
+            continue;
+        }
         // Without a quorum, silence says nothing about single nodes. A `NodeDown` would be committed
         // when the partition heals, just as its node returns.
         if status.since_leader_contact >= inner.settings.node_timeout / 2 && !has_quorum {
@@ -124,7 +129,7 @@ impl FailureDetector {
                 failed.push((*node, *boot, Failure::Closed));
             }
         }
-        if inner.table.version() >= REPORTS && status.has_quorum(&inner.settings) {
+        if status.has_quorum(&inner.settings) {
             let members = status.members.keys();
             let members = Vec::from_iter(members.map(|node| self.observe(inner, *node, now)));
             let quorum = status.voters.len() / 2 + 1;

@@ -597,19 +597,11 @@ impl Cluster for Member {
     }
 
     fn version(&self) -> u8 {
-        self.inner.table.version()
+        self.inner.table.application_version()
     }
 
     fn until_version(&self, version: u8) -> Fut<'_, ()> {
-        Box::pin(async move {
-            // Cannot fail: the table owns the sender and outlives this future.
-            let _ = self
-                .inner
-                .table
-                .watch_version()
-                .wait_for(|now| *now >= version)
-                .await;
-        })
+        Box::pin(self.inner.until_version(version))
     }
 
     fn has_down_node(&self) -> bool {

@@ -161,6 +161,7 @@ impl Proposer {
     }
 
     pub async fn run(mut self) {
+        self.inner.until_version(self.inner.table.oldest()).await;
         self.inner.until_records_are_read().await;
         loop {
             match self.inner.log_observer.up() {

@@ -13,7 +13,6 @@ use super::Inner;
 use crate::envelope::{LeaderReply, LeaderRequest};
 use crate::raft::{LogMark, ReadError, RecordPage};
 use crate::transport::TransportError;
-use crate::wire::REPORTS;
 use crate::{Fut, NodeId};
 
 /// The maximum size of a record. An entry must fit into one frame of a link.
@@ -79,12 +78,8 @@ impl RecordLog {
     }
 
     /// Like [`RecordLog::read_index`], but also covers the entries that the leader has accepted and
-    /// not committed yet. The log may never reach the index if the leader changes. Returns `None`
-    /// before cluster version 7.
+    /// not committed yet. The log may never reach the index if the leader changes.
     pub fn end_index(&self) -> Fut<'_, Option<u64>> {
-        if self.version() < REPORTS {
-            return Box::pin(std::future::ready(None));
-        }
         Box::pin(self.ask_for_index(LeaderRequest::EndIndex))
     }
 
@@ -101,9 +96,10 @@ impl RecordLog {
         reader.map_or(0, |reader| reader.observed.load(Ordering::SeqCst))
     }
 
-    /// Returns the cluster version.
+    /// Returns the version in which records are encoded, as [`Cluster::version`](crate::Cluster::version)
+    /// does.
     pub fn version(&self) -> u8 {
-        self.0.table.version()
+        self.0.table.application_version()
     }
 
     /// Waits until this node knows that an entry after `index` is committed. A follower learns that

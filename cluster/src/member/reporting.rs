@@ -1,5 +1,5 @@
 //! Reports this node's condition to the leader, and keeps the leader's decision about it
-//! (`exclusions.rs`). Reports need cluster version 7.
+//! (`exclusions.rs`).
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -12,7 +12,6 @@ use super::Inner;
 use super::lag::LagMeter;
 use crate::envelope::{LeaderReply, LeaderRequest, Report};
 use crate::raft::RaftStatus;
-use crate::wire::REPORTS;
 use crate::{Boot, Exclusion, NodeCondition, NodeId, ServiceStatus};
 
 const INTERVAL: Duration = Duration::from_millis(200);
@@ -34,8 +33,6 @@ impl OwnCondition {
 pub async fn run(inner: Arc<Inner>) {
     // A starting node is expected to lag, and has no clients.
     inner.log_observer.until_up().await;
-    let mut version = inner.table.watch_version();
-    let _ = version.wait_for(|version| *version >= REPORTS).await;
     while !inner.log_observer.is_removed() {
         let next = Instant::now() + INTERVAL;
         let status = inner.raft.status();
@@ -89,8 +86,7 @@ pub fn service_status(inner: &Inner) -> ServiceStatus {
     let lag = own.lag.lock();
     ServiceStatus {
         // A leader that has lost its quorum still sends heartbeats.
-        has_quorum: status.has_quorum(&inner.settings)
-            && (!history.is_hashed() || history.quorum().is_some()),
+        has_quorum: status.has_quorum(&inner.settings) && history.quorum().is_some(),
         exclusion: *own.exclusion.borrow(),
         lag: lag.lag(),
         is_lagging: lag.is_lagging(),

@@ -1,17 +1,19 @@
-//! Raises the cluster version (`table/version.rs`). Each node announces in the log the newest
-//! version that it supports. On request, the leader raises the cluster version if all members
-//! support a later one.
+//! Raises the cluster version (`table/version.rs`).
+//!
+//! A leader first raises it to the oldest version in which it serves, and handles no other request
+//! until then. A quorum suffices, because the links refuse the nodes that do not read that version.
+//!
+//! A later version needs all members. Each node announces the newest version that it supports, in a
+//! batch without commands. That is in the log, so any leader knows the last version of a node that is
+//! down.
 //!
 //! ```text
 //! follower                leader                                  log
-//!   announce version ---> (a version 1 leader appends it too)     "node 3 reads 2"
-//!   raise to 2 ---------> blocks joins and `NodeUp`
-//!                         applies entries of earlier leaders      "node 1 reads 2"
-//!                         checks that every member reads 2        "version 2", in version 2
+//!   announce version ---> appends it                              "node 3 reads 8"
+//!   raise to 8 ---------> blocks joins and `NodeUp`
+//!                         applies entries of earlier leaders      "node 1 reads 8"
+//!                         checks that every member reads 8        "version 8", in version 8
 //! ```
-//!
-//! An announcement is a batch without commands, which a version 1 node ignores. It is in the log,
-//! so any leader knows the last version of a node that is down.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -58,32 +60,16 @@ impl ClusterStatus {
 }
 
 /// Announces the newest version that this node supports, until the cluster reaches that version.
-///
-/// The announcement is repeated in each term and whenever a node comes up, even though it is
-/// already in the log. A snapshot written by a version 1 node omits it, and may be all that the new
-/// leader or node has received.
 pub async fn announce_version(inner: Arc<Inner>) {
-    let mut announced = None;
-    while inner.table.version() < inner.table.reads() {
+    let reads = inner.table.reads();
+    while inner.table.version() < reads {
         sleep(CHECK_INTERVAL).await;
-        let reads = inner.table.reads();
-        let status = inner.raft.status();
-        let newest_boot = inner
-            .table
-            .nodes()
-            .into_iter()
-            .map(|(_, seen)| seen.boot)
-            .max();
-        let audience = (status.term, newest_boot);
-        let is_known = announced == Some(audience) && inner.table.reads_of(inner.id) == reads;
         // Announce only after this node's `NodeUp`, which resets its announced version.
-        if is_known || inner.log_observer.up().is_none() || status.leader.is_none() {
-            continue;
-        }
-        let announcement =
-            Batch::version_announcement(inner.id, reads).encode(inner.table.version());
-        if inner.propose(announcement).await {
-            announced = Some(audience);
+        if inner.log_observer.up().is_some() && inner.table.reads_of(inner.id) < reads {
+            let announcement = Batch::version_announcement(inner.id, reads);
+            inner
+                .propose(announcement.encode(inner.table.version()))
+                .await;
         }
     }
 }
@@ -113,15 +99,12 @@ pub async fn upgrade(inner: &Inner, limit: Duration) -> Result<u8, UpgradeError>
         });
     }
     let raised = async {
-        inner
-            .request_from_leader(inner.id, &LeaderRequest::Upgrade { version }, limit)
-            .await
-            && inner
-                .table
-                .watch_version()
-                .wait_for(|now| *now >= version)
-                .await
-                .is_ok()
+        let request = LeaderRequest::Upgrade { version };
+        let is_raised = inner.request_from_leader(inner.id, &request, limit).await;
+        if is_raised {
+            inner.until_version(version).await;
+        }
+        is_raised
     };
     match timeout(limit, raised).await {
         Ok(true) => Ok(version),
@@ -139,32 +122,36 @@ pub async fn raise(inner: &Inner, version: u8) -> LeaderReply {
     let Ok(_joins_blocked) = inner.join_lock.try_write() else {
         return LeaderReply::RetryLater;
     };
-    // Once this entry is applied, so are all entries from earlier leaders.
-    let announcement =
-        Batch::version_announcement(inner.id, inner.table.reads()).encode(inner.table.version());
-    if inner.propose_locally(inner.id, announcement).await != LeaderReply::Done {
+    if version > inner.table.oldest() && !is_read_by_all(inner, version).await {
         return LeaderReply::RetryLater;
     }
-    if !inner
-        .raft
-        .status()
-        .members
-        .keys()
-        .all(|node| inner.supported_version(*node) >= version)
-    {
-        return LeaderReply::RetryLater;
-    }
-    tracing::info!(
-        version,
-        "raising the cluster version: all members support it"
-    );
+    tracing::info!(version, "raising the cluster version");
     let raising = leader_batch(inner, vec![Command::Upgrade { version }]);
     inner
         .propose_locally(inner.id, raising.encode(version))
         .await
 }
 
+async fn is_read_by_all(inner: &Inner, version: u8) -> bool {
+    // Once this entry is applied, so are all entries from earlier leaders.
+    let announcement =
+        Batch::version_announcement(inner.id, inner.table.reads()).encode(inner.table.version());
+    inner.propose_locally(inner.id, announcement).await == LeaderReply::Done
+        && (inner.raft.status().members.keys()).all(|it| inner.supported_version(*it) >= version)
+}
+
 impl Inner {
+    /// Returns whether the cluster version is below the oldest in which this node serves.
+    pub(super) fn is_outdated(&self) -> bool {
+        self.table.version() < self.table.oldest()
+    }
+
+    pub(super) async fn until_version(&self, version: u8) {
+        let mut current = self.table.watch_version();
+        // Cannot fail: the table owns the sender.
+        let _ = current.wait_for(|now| *now >= version).await;
+    }
+
     /// Returns the newest version that a member supports.
     pub(super) fn supported_version(&self, node: NodeId) -> u8 {
         if node == self.id {

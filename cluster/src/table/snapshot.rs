@@ -8,7 +8,6 @@
 //! others:      count x account: bare JID | count x session
 //! session:     resource | node | number | presence | willing since
 //! ```
-//! A version 1 node ignores the part in parentheses, and omits it from its own snapshots.
 
 use std::io::{self, Read, Write};
 use std::sync::atomic::Ordering;
@@ -89,7 +88,7 @@ impl SessionTable {
         }
         let mut head = Reader::new(read_block(from)?.ok_or(SnapshotError::Damaged)?);
         let (applied, mut nodes) = read_head(&mut head)?;
-        if self.accepts_announcements() && head.has_more() {
+        if head.has_more() {
             read_versions(&mut head, &mut nodes)?;
         }
         let mut shards: Vec<Accounts> = (0..SHARDS).map(|_| Accounts::default()).collect();

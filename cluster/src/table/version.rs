@@ -1,21 +1,22 @@
 //! The cluster version, in which all data exchanged between nodes and stored on their disks is
 //! encoded (`wire.rs`).
 //!
-//! Every member supports the cluster version. A log without an upgrade entry is at version 1. Each
-//! node announces in the log the newest version that it supports, and the leader raises the cluster
-//! version once all members support a later one (`member/upgrade.rs`).
+//! A log without an upgrade entry is at version 1. Each node announces in the log the newest version
+//! that it supports, and the leader raises the cluster version (`member/upgrade.rs`).
 
+use std::ops::RangeInclusive;
 use std::sync::atomic::{AtomicU8, Ordering};
 
 use tokio::sync::watch;
 
 use super::SessionTable;
-use crate::wire::{FIRST, READS};
+use crate::links::Versions;
+use crate::wire::{FIRST, OLDEST, READS};
 use crate::{Batch, NodeId, Reply};
 
 pub(super) struct Version {
-    /// The newest version that this node supports.
-    reads: u8,
+    /// The versions in which this node serves.
+    supported: RangeInclusive<u8>,
     /// The current cluster version. Lock-free, because it is read for every peer message.
     current: AtomicU8,
     /// The same value, for tasks that wait for an upgrade.
@@ -25,7 +26,7 @@ pub(super) struct Version {
 impl Default for Version {
     fn default() -> Version {
         Version {
-            reads: READS,
+            supported: OLDEST..=READS,
             current: AtomicU8::new(FIRST),
             changes: watch::Sender::new(FIRST),
         }
@@ -33,9 +34,9 @@ impl Default for Version {
 }
 
 impl SessionTable {
-    /// Limits the newest supported version, to simulate an earlier release.
-    pub fn reading(mut self, version: u8) -> SessionTable {
-        self.version.reads = version;
+    /// Replaces the versions in which this node serves, to simulate another release.
+    pub fn supporting(mut self, versions: RangeInclusive<u8>) -> SessionTable {
+        self.version.supported = versions;
         self
     }
 
@@ -46,7 +47,27 @@ impl SessionTable {
 
     /// Returns the newest version that this node supports.
     pub fn reads(&self) -> u8 {
-        self.version.reads
+        *self.version.supported.end()
+    }
+
+    /// Returns the oldest version in which this node serves.
+    pub(crate) fn oldest(&self) -> u8 {
+        *self.version.supported.start()
+    }
+
+    /// Returns the version in which the application encodes its data. The links admit only nodes that
+    /// read it, even while this node is starting or joining and has not applied the upgrade entry.
+    pub(crate) fn application_version(&self) -> u8 {
+        self.version().max(self.oldest())
+    }
+
+    /// Returns the versions that this node presents to others.
+    pub fn versions(&self) -> Versions {
+        Versions {
+            writes: self.version(),
+            reads: self.reads(),
+            oldest: self.oldest(),
+        }
     }
 
     /// Returns a receiver that is notified when the cluster version is raised.
@@ -62,13 +83,8 @@ impl SessionTable {
             .unwrap_or(self.version())
     }
 
-    /// Returns whether this node processes version announcements. A version 1 node ignores them.
-    pub(super) fn accepts_announcements(&self) -> bool {
-        self.version.reads > FIRST
-    }
-
     pub(super) fn record_announcement(&self, batch: &Batch) {
-        if let (true, Some(reads)) = (self.accepts_announcements(), batch.announced_version())
+        if let Some(reads) = batch.announced_version()
             && let Some(seen) = self.nodes.lock().up_record_mut(batch.node)
         {
             seen.reads = Some(reads).filter(|reads| *reads > self.version());
@@ -138,7 +154,6 @@ mod tests {
         [1, 2, 3]
             .into_iter()
             .for_each(|node| node_up(&table, node, 10));
-        let silent = snapshot_bytes(&table);
         announce(&table, 2, 2);
         announce(&table, 3, 3);
         table.apply(Command::NodeDown {
@@ -147,17 +162,8 @@ mod tests {
         });
         assert_eq!((table.version(), reads(&table)), (1, [1, 2, 3]));
 
-        // Snapshots include the announced versions. A version 1 node can read such a snapshot, but
-        // ignores them and omits them from its own.
         let bytes = snapshot_bytes(&table);
         assert_eq!(reads(&read(SessionTable::default(), &bytes)), [1, 2, 3]);
-        let old = read(SessionTable::default().reading(1), &bytes);
-        assert_eq!(
-            (reads(&old), snapshot_bytes(&old).len()),
-            ([1, 1, 1], silent.len())
-        );
-        announce(&old, 1, 2);
-        assert_eq!(reads(&old), [1, 1, 1]);
 
         node_up(&table, 2, 20);
         assert_eq!(
@@ -199,7 +205,7 @@ mod tests {
             (again.version(), reads(&again), again.nodes()),
             (2, [2, 2, 3], table.nodes())
         );
-        let old = SessionTable::default().reading(1);
+        let old = SessionTable::default().supporting(1..=1);
         let refused = old.restore(&mut &bytes[..]).unwrap_err();
         assert_matches!(refused, SnapshotError::TooNew(_), "{refused}");
         assert_eq!((old.version(), old.nodes().len()), (1, 0));

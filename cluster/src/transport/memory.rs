@@ -44,7 +44,7 @@ pub struct MemoryNetwork {
 struct Inner {
     /// Each node's request handler, and the runtime on which it runs.
     nodes: BTreeMap<NodeId, (Weak<dyn Answers>, Handle)>,
-    /// For each node that has provided them, the version it writes and the newest it reads.
+    /// The versions of each node that has provided them.
     versions: BTreeMap<NodeId, VersionSource>,
     /// Handles for suspending each node's process.
     stalls: BTreeMap<NodeId, Stall>,
@@ -110,14 +110,9 @@ impl MemoryNetwork {
         inner.nodes.insert(node, (answers, Handle::current()));
     }
 
-    /// Registers the version that a node writes and the newest that it reads. As on real links,
-    /// requests between two nodes are blocked if one writes a version that the other cannot read.
-    pub fn introduce(&self, node: NodeId, versions: impl Fn() -> (u8, u8) + Send + Sync + 'static) {
-        let source = move || {
-            let (writes, reads) = versions();
-            Versions { writes, reads }
-        };
-        self.inner.lock().versions.insert(node, Arc::new(source));
+    /// Registers a node's versions. Requests are blocked between nodes that real links would refuse.
+    pub fn introduce(&self, node: NodeId, versions: impl Fn() -> Versions + Send + Sync + 'static) {
+        self.inner.lock().versions.insert(node, Arc::new(versions));
     }
 
     /// Unregisters a node's request handler, so that the node stops responding.
@@ -224,7 +219,9 @@ impl MemoryNetwork {
 impl Inner {
     fn have_common_version(&self, one: NodeId, other: NodeId) -> bool {
         match (self.versions.get(&one), self.versions.get(&other)) {
-            (Some(one), Some(other)) => common_version(one(), other()).is_some(),
+            (Some(one), Some(other)) => common_version(one(), other())
+                .and(common_version(other(), one()))
+                .is_ok(),
             _ => true,
         }
     }

@@ -2,7 +2,7 @@
 //! other peers.
 //!
 //! The client in this file is written directly from the format tables in `hello.rs`, `frame.rs` and
-//! `proof.rs`. It sends the same bytes as a version 1 node.
+//! `proof.rs`. It sends the same bytes as a node of release 0.5.
 
 use std::assert_matches;
 use std::net::SocketAddr;
@@ -14,7 +14,7 @@ use bytes::Bytes;
 use cluster::NodeId;
 use cluster::links::{Bounds, ConnectError, LinksParts, Reason};
 use cluster::transport::Transport;
-use cluster::wire::READS;
+use cluster::wire::{OLDEST, READS};
 use rustls::SupportedProtocolVersion;
 use rustls::crypto::aws_lc_rs as provider;
 use rustls::pki_types::ServerName;
@@ -25,9 +25,9 @@ use tokio_rustls::{TlsAcceptor, TlsConnector, client, server};
 
 use crate::links::mesh::{Node, TIMEOUT, node, parts, until};
 
-/// Returns the hello of a version 1 node. Only the connection kind and the node id vary.
+/// Returns the hello of a node at version 7. Only the connection kind and the node id vary.
 fn hello(kind: u8, id: u8) -> Vec<u8> {
-    let mut out = b"MRKT\x01\x01".to_vec();
+    let mut out = b"MRKT\x07\x07".to_vec();
     out.push(kind);
     out.extend(b"\x0emeerkat@node-");
     out.push(b'0' + id);
@@ -85,7 +85,7 @@ async fn connect_tls13(to: SocketAddr) -> client::TlsStream<TcpStream> {
 /// Connects and authenticates, and checks that the node accepts the connection.
 async fn connect_authenticated(to: SocketAddr, kind: u8, id: u8) -> client::TlsStream<TcpStream> {
     let (stream, answer) = send_hello(to, kind, id).await;
-    assert_eq!(&answer[1..4], [b'W', 1, READS], "{answer:?}");
+    assert_eq!(&answer[1..3], [b'W', OLDEST], "{answer:?}");
     stream
 }
 
@@ -132,7 +132,7 @@ async fn assert_still_serving(node: &Node) {
 }
 
 #[tokio::test]
-async fn version_1_node_is_compatible() {
+async fn node_of_the_previous_release_is_compatible() {
     let two = node(parts(2));
     let mut raft = connect_authenticated(two.address(), b'R', 1).await;
     raft.write_all(b"\0\0\0\x0cR\0\0\0\0\0\0\x01\x02ask\0\0\0\x09I\0\0\0\0\0\0\0\x05")
@@ -165,15 +165,19 @@ async fn version_1_node_is_compatible() {
 }
 
 #[tokio::test]
-async fn version_1_node_is_refused_after_upgrade_to_version_2() {
-    let (version, watched) = watch::channel(1);
+async fn node_is_refused_once_the_version_exceeds_what_it_reads() {
+    let (version, watched) = watch::channel(OLDEST);
     let two = node(LinksParts {
         version: watched,
+        supported: OLDEST..=READS + 1,
         ..parts(2)
     });
     let mut raft = connect_authenticated(two.address(), b'R', 1).await;
     let mut messages = connect_authenticated(two.address(), b'P', 1).await;
-    let friend = node(parts(3));
+    let friend = node(LinksParts {
+        supported: OLDEST..=READS + 1,
+        ..parts(3)
+    });
     friend.connect_to(2, two.address());
     until("both links are connected", || {
         let status = &friend.links.status()[0];
@@ -181,7 +185,7 @@ async fn version_1_node_is_refused_after_upgrade_to_version_2() {
     })
     .await;
     let dials = friend.links.status()[0].dials;
-    version.send_replace(2);
+    version.send_replace(READS + 1);
     assert_eq!(
         (
             read_until_closed(&mut raft).await,
@@ -191,7 +195,7 @@ async fn version_1_node_is_refused_after_upgrade_to_version_2() {
         "the old node's links are closed"
     );
     assert_eq!(&send_hello(two.address(), b'R', 1).await.1[1..3], b"X\x04");
-    // A node that supports version 2 keeps its links, even before it has applied the upgrade.
+    // A node that supports the version keeps its links, even before it has applied the upgrade.
     assert_eq!(
         friend
             .links
@@ -331,7 +335,10 @@ async fn malformed_hello_is_refused() {
 async fn peer_is_accepted_only_with_a_common_version() {
     let two = node(parts(2));
     let refused = b"X\x04";
-    for (writes, reads, answer) in [(1, 9, &[b'W', 1, READS][..]), (READS + 1, 9, refused)] {
+    for (writes, reads, answer) in [
+        (OLDEST, 9, &[b'W', OLDEST, READS][..]),
+        (READS + 1, 9, refused),
+    ] {
         let mut stream = connect_tls13(two.address()).await;
         let material = stream.get_ref().1.export_keying_material(
             [0; 32],

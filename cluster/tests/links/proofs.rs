@@ -5,10 +5,12 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use cluster::links::certificate::{Pair, make_authority, make_certificate};
-use cluster::links::{ChainPolicy, ConnectError, LinksParts, ProbeReply, Proof, Reason};
+use cluster::links::{ChainPolicy, ConnectError, LinksParts, ProbeReply, Proof, Reason, Versions};
 use cluster::transport::{Transport, TransportError};
+use cluster::wire::{OLDEST, READS};
 use cluster::{MessageSender, NodeId};
 use rustls::pki_types::{CertificateDer, UnixTime};
+use tokio::sync::watch;
 
 use crate::links::mesh::{Node, TIMEOUT, node, parts, text, until};
 
@@ -84,6 +86,35 @@ fn now() -> Duration {
 }
 
 #[tokio::test]
+async fn probe_tells_which_node_must_be_upgraded() {
+    let at = |number, version, supported| LinksParts {
+        version: watch::Sender::new(version).subscribe(),
+        supported,
+        ..parts(number)
+    };
+    let (before_raise, after_raise) = (node(at(1, 6, 7..=7)), node(at(2, 7, 7..=7)));
+    let (too_old, unfinished) = (node(at(3, 6, 1..=6)), node(at(4, 6, 1..=7)));
+    let starting = node(LinksParts {
+        id: None,
+        ..at(5, 1, 1..=7)
+    });
+    for (from, to, refusal) in [
+        (&before_raise, &too_old, Some(Reason::TooOld)),
+        (&after_raise, &too_old, Some(Reason::TooOld)),
+        (&too_old, &before_raise, Some(Reason::NoCommonVersion)),
+        (&before_raise, &unfinished, Some(Reason::Unfinished)),
+        (&after_raise, &unfinished, None),
+        (&before_raise, &starting, None),
+        (&before_raise, &after_raise, None),
+    ] {
+        assert_eq!(
+            probe(from, to).await.err(),
+            refusal.map(ConnectError::Refused)
+        );
+    }
+}
+
+#[tokio::test]
 async fn matching_cookies_are_accepted() {
     let one = node(parts(1));
     let two = node(parts(2));
@@ -94,6 +125,11 @@ async fn matching_cookies_are_accepted() {
         identity: Some(Bytes::from_static(b"one cluster")),
         incarnation: 1000,
         software: "0.1.0".into(),
+        versions: Versions {
+            writes: OLDEST,
+            reads: READS,
+            oldest: OLDEST,
+        },
     };
     assert_eq!(peer, expected);
     one.connect_to(2, two.address());

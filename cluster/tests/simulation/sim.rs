@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 use std::future::Future;
-use std::ops::Range;
+use std::ops::{Range, RangeInclusive};
 use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
 use std::time::Duration;
 
 use cluster::transport::{MemoryNetwork, NetworkConditions};
-use cluster::wire::READS;
+use cluster::wire::{OLDEST, READS};
 use cluster::{
     Boot, Cluster, Disk, EncodedMessage, Entry, Events, LostSession, Member, MemberParts,
     MemoryDisk, MessageReceiver, NodeAddress, NodeId, SessionId, SessionTable, Settings,
@@ -23,8 +23,8 @@ use xmpp_core::Jid;
 pub struct Sim {
     pub network: MemoryNetwork,
     pub settings: Settings,
-    /// The newest version supported by nodes that are started from now on.
-    pub reads: u8,
+    /// The versions in which the nodes serve that are started from now on.
+    pub supported: RangeInclusive<u8>,
     /// Whether nodes that are started from now on call `RecordLog::mark_ready` at once.
     pub is_ready_at_start: bool,
     /// The argument of `Member::start_with_records`, or `None` if the log carries no records.
@@ -141,7 +141,14 @@ pub fn for_seeds_with<F>(settings: Settings, seeds: u64, count: u32, play: impl 
 where
     F: Future<Output = Sim>,
 {
-    for_each_seed(first_seeds(seeds), settings, READS, None, count, play);
+    for_each_seed(
+        first_seeds(seeds),
+        settings,
+        OLDEST..=READS,
+        None,
+        count,
+        play,
+    );
 }
 
 /// Like `for_seeds`, but the nodes simulate the first release, which supports only version 1.
@@ -152,7 +159,7 @@ where
     for_each_seed(
         first_seeds(seeds),
         Settings::default(),
-        1,
+        1..=1,
         None,
         count,
         play,
@@ -169,7 +176,7 @@ where
     for_each_seed(
         seed..seed + 1,
         Settings::default(),
-        READS,
+        OLDEST..=READS,
         None,
         count,
         play,
@@ -187,7 +194,14 @@ pub fn for_seeds_with_records<F>(
     F: Future<Output = Sim>,
 {
     let seeds = first_seeds(seeds);
-    for_each_seed(seeds, settings, READS, Some(keep_bytes), count, play);
+    for_each_seed(
+        seeds,
+        settings,
+        OLDEST..=READS,
+        Some(keep_bytes),
+        count,
+        play,
+    );
 }
 
 fn first_seeds(count: u64) -> Range<u64> {
@@ -197,7 +211,7 @@ fn first_seeds(count: u64) -> Range<u64> {
 fn for_each_seed<F>(
     seeds: Range<u64>,
     settings: Settings,
-    reads: u8,
+    supported: RangeInclusive<u8>,
     keep_bytes: Option<u64>,
     count: u32,
     play: impl Fn(Sim) -> F,
@@ -212,7 +226,7 @@ fn for_each_seed<F>(
         let runtime = runtime.unwrap();
         let run = || {
             runtime.block_on(async {
-                let mut sim = Sim::new(seed, settings.clone(), reads, keep_bytes);
+                let mut sim = Sim::new(seed, settings.clone(), supported.clone(), keep_bytes);
                 sim.form(count).await;
                 let sim = play(sim).await;
                 sim.end().await;
@@ -226,12 +240,17 @@ fn for_each_seed<F>(
 }
 
 impl Sim {
-    fn new(seed: u64, settings: Settings, reads: u8, keep_bytes: Option<u64>) -> Sim {
+    fn new(
+        seed: u64,
+        settings: Settings,
+        supported: RangeInclusive<u8>,
+        keep_bytes: Option<u64>,
+    ) -> Sim {
         let (happened, happenings) = mpsc::unbounded_channel();
         Sim {
             network: MemoryNetwork::new(seed, NetworkConditions::reliable()),
             settings,
-            reads,
+            supported,
             is_ready_at_start: true,
             keep_bytes,
             happened,
@@ -297,7 +316,7 @@ impl Sim {
             returned: Default::default(),
             lost: Default::default(),
         });
-        let table = Arc::new(SessionTable::seeded(self.seed).reading(self.reads));
+        let table = Arc::new(SessionTable::seeded(self.seed).supporting(self.supported.clone()));
         let parts = MemberParts {
             id: NodeId(id),
             peer,
@@ -310,8 +329,7 @@ impl Sim {
             table: table.clone(),
             events: recorder.clone(),
         };
-        self.network
-            .introduce(NodeId(id), move || (table.version(), table.reads()));
+        self.network.introduce(NodeId(id), move || table.versions());
         self.network.forget_stalls(NodeId(id));
         let start = match self.keep_bytes {
             Some(keep_bytes) => Member::start_with_records(parts, keep_bytes),

@@ -1,9 +1,10 @@
-//! Rolling upgrades. The cluster version is raised only when all members support a later one, and
-//! no node ever receives data in a version that it does not support.
+//! Upgrades. A quorum raises the cluster version to the oldest in which its nodes serve, and beyond
+//! that only when all members support it. No node ever receives data in a version that it does not
+//! support. Rolling upgrades are simulated from version 1.
 
 use std::time::Duration;
 
-use cluster::wire::READS;
+use cluster::wire::{OLDEST, READS};
 use cluster::{Cluster, NodeId, UpgradeError};
 use tokio::time::{Instant, sleep};
 
@@ -16,7 +17,7 @@ const LIMIT: Duration = Duration::from_secs(20);
 async fn restart_with_version(sim: &mut Sim, id: u32, reads: u8) {
     sim.kill(id).await;
     sleep(Duration::from_millis(sim.random_below(5000))).await;
-    sim.reads = reads;
+    sim.supported = 1..=reads;
     sim.start(id).await;
     assert!(sim.member(id).is_up_within(LIMIT).await, "{id}");
 }
@@ -55,6 +56,68 @@ async fn bind_everywhere(sim: &Sim, description: &str) {
 }
 
 #[test]
+fn quorum_raises_an_outdated_version_and_keeps_the_old_node_out() {
+    for_seeds_at_version_1(8, 3, |mut sim| async move {
+        bind_everywhere(&sim, "before").await;
+        let (all, lost) = (sim.ids(), sim.random_node());
+        if sim.random_below(2) == 0 {
+            sim.member(all[0]).snapshot().await;
+        }
+        for id in &all {
+            sim.kill(*id).await;
+        }
+        sim.supported = OLDEST..=READS;
+        let rest = Vec::from_iter(all.into_iter().filter(|id| *id != lost));
+        sim.start(rest[0]).await;
+        assert!(!sim.member(rest[0]).is_up_within(SOON).await);
+        assert_eq!(sim.member(rest[0]).status().version, 1);
+        sim.start(rest[1]).await;
+        for id in &rest {
+            assert!(sim.member(*id).is_up_within(LIMIT).await);
+            assert_eq!(sim.member(*id).status().version, OLDEST);
+        }
+
+        sim.supported = 1..=1;
+        sim.start(lost).await;
+        assert!(!sim.member(lost).is_up_within(SOON).await);
+        let address = jid("romeo@montague.example/orchard");
+        assert!(bind(&sim.member(rest[0]), &address).await.is_some());
+
+        sim.kill(lost).await;
+        sim.supported = OLDEST..=READS;
+        sim.start(lost).await;
+        assert!(sim.member(lost).is_up_within(LIMIT).await);
+        sim.within(SOON, "agreement", Sim::tables_match).await;
+        sim
+    });
+}
+
+#[test]
+fn node_stays_out_of_a_running_cluster_until_its_version_is_raised() {
+    for_seeds_at_version_1(6, 3, |mut sim| async move {
+        for id in sim.ids() {
+            restart_with_version(&mut sim, id, OLDEST).await;
+        }
+        let new = sim.random_node();
+        let rest = Vec::from_iter(sim.ids().into_iter().filter(|id| *id != new));
+        sim.within(SOON, "version announcement", |sim| {
+            reads(sim, rest[0]) == [OLDEST; 3]
+        })
+        .await;
+        sim.kill(new).await;
+        sim.supported = OLDEST..=READS;
+        sim.start(new).await;
+        assert!(!sim.member(new).is_up_within(SOON).await);
+        assert!(sim.members().all(|(_, it)| it.status().version == 1));
+
+        assert_eq!(sim.member(rest[0]).upgrade(SOON).await, Ok(OLDEST));
+        assert!(sim.member(new).is_up_within(LIMIT).await);
+        bind_everywhere(&sim, "later").await;
+        sim
+    });
+}
+
+#[test]
 fn version_can_be_raised_after_the_last_node_is_upgraded() {
     for_seeds_at_version_1(8, 3, |mut sim| async move {
         let mut order = sim.ids();
@@ -65,7 +128,6 @@ fn version_can_be_raised_after_the_last_node_is_upgraded() {
             left.retain(|old| *old != id);
             bind_everywhere(&sim, "mixed").await;
             if sim.random_below(2) == 0 {
-                // A snapshot from a leader with the old release omits the announced versions.
                 let ids = sim.ids();
                 let leader = sim.leader_of(&ids).unwrap();
                 sim.member(leader).snapshot().await;
@@ -190,7 +252,7 @@ fn downgraded_node_is_refused_until_it_is_upgraded_again() {
         .await;
         sim.kill(back).await;
         assert_eq!(sim.member(rest[0]).upgrade(SOON).await, Ok(READS));
-        sim.reads = 1;
+        sim.supported = 1..=1;
         sim.start(back).await;
         assert!(!sim.member(back).is_up_within(SOON).await);
         assert!(
@@ -215,7 +277,7 @@ fn downgraded_node_is_refused_until_it_is_upgraded_again() {
 #[test]
 fn upgrade_under_faults_converges_on_the_later_version() {
     for_seeds_at_version_1(6, 3, |mut sim| async move {
-        sim.reads = READS;
+        sim.supported = 1..=READS;
         sim.inject_faults(Duration::from_secs(10), FaultLevel::Kills)
             .await;
         for id in sim.ids() {

@@ -54,6 +54,10 @@ pub(super) async fn diagnose(
         (backend.is_shared(), backend.can_replicate())
     };
     let mut findings = Vec::new();
+    if let Err(error) = meerkat_membership::refuse_older_nodes(config, data_dir).await {
+        let advice = "this release does not start until then (docs/operate/upgrade.md)";
+        findings.push(Finding::failed(CHECK, error.to_string(), advice));
+    }
     if part.is_cookie_well_known {
         let seen = if can_replicate {
             "the cluster cookie is a well-known default, so a host that gets a numbered sibling's name in DNS can \

@@ -37,7 +37,7 @@ pub enum OpenError {
         with: String,
         file: PathBuf,
     },
-    /// A member has rejected this node's credentials, address or version.
+    /// A member has rejected this node's credentials or address, or their versions do not fit.
     #[error("{name} cannot join {with}: {reason}; {}", .reason.check())]
     Rejected {
         name: NodeName,
@@ -129,6 +129,17 @@ impl OpenError {
                 | OpenError::NotAdmitted(_)
                 | OpenError::RemovedWithoutCopy(_)
                 | OpenError::DuplicateName { .. }
+        )
+    }
+
+    /// Returns true if `meerkatctl db migrate --finish` removes the cause.
+    pub fn is_unfinished_upgrade(&self) -> bool {
+        matches!(
+            self,
+            OpenError::Rejected {
+                reason: Reason::Unfinished,
+                ..
+            }
         )
     }
 

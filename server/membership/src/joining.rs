@@ -10,6 +10,7 @@ use std::time::Duration;
 
 use cluster::links::{ConnectError, ProbeReply, Reason};
 use cluster::transport::Transport;
+use cluster::wire::OLDEST;
 use cluster::{NodeAddress, NodeId};
 use meerkat_base::task::job;
 use meerkat_storage::{NodeRow, NodeState, StoreError};
@@ -369,6 +370,9 @@ async fn check_still_member(inner: &ClusterNode) -> Result<(), StoreError> {
                     .store
                     .replica()
                     .is_some_and(|replica| replica.progress().is_some()) => {}
+            // That node has missed the upgrade, and must not stop this one.
+            Err(ConnectError::Refused(Reason::TooOld))
+                if inner.member.status().version >= OLDEST => {}
             Err(ConnectError::Refused(Reason::Removed)) => {
                 inner.mark_removed("was removed from the cluster")
             }
@@ -496,9 +500,12 @@ pub(super) fn is_final(reason: Reason, is_forming: bool) -> bool {
         // has just been re-created. A refusal does not name its sender, and a seed's address need
         // not be the one in the database.
         Reason::OtherCluster => !is_forming,
+        // A joining node has no cluster version yet.
+        Reason::Unfinished => !is_forming,
         Reason::OtherCookie
         | Reason::TakenId
         | Reason::NoCommonVersion
+        | Reason::TooOld
         | Reason::Removed
         | Reason::NeedsSecret
         | Reason::OtherAuthority

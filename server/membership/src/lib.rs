@@ -7,6 +7,7 @@
 //! * `replicated` replaces parts of both if each node has its own copy of the database.
 //! * `operator_actions.rs` implements the operator's commands, with `force_new_cluster.rs` for
 //!   disaster recovery and `upgrading.rs` for upgrades.
+//! * `older_nodes.rs` refuses a start beside nodes of an unsupported release.
 //! * `departure` removes a node, after the handover of its data.
 //! * `status_report.rs` builds the status reports.
 //! * `well_known_cookie.rs` keeps strangers out of a cluster that has no secret.
@@ -32,6 +33,7 @@ mod local_subnets;
 mod log_position;
 mod name_resolution;
 mod node_identity;
+mod older_nodes;
 mod opening;
 mod operator_actions;
 mod plan;
@@ -67,6 +69,7 @@ pub use erlang::running_db_nodes;
 pub use error::{ActionError, ActionErrorKind, OpenError};
 pub use force_new_cluster::force_new_cluster;
 pub use hosts_file::lookup;
+pub use older_nodes::refuse_older_nodes;
 pub use opening::{MembershipParts, check_credentials, connect_tcp};
 pub use plan::{ClusterPlan, Credentials, PeerNode, Plan, Role};
 use raft_thread::RaftThread;

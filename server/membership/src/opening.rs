@@ -7,6 +7,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use bytes::Bytes;
 use cluster::links::{self, Links, LinksParts};
+use cluster::wire::{OLDEST, READS};
 use cluster::{
     Boot, Disk, Events, Member, MemberParts, MessageReceiver, NodeAddress, NodeId, SessionTable,
     SingleNode,
@@ -327,24 +328,15 @@ impl NodeLinks {
         marker: Option<&NodeFile>,
     ) -> Result<NodeLinks, OpenError> {
         let listen = opening.config.cluster.listen;
-        let incarnation = micros();
         let thread = RaftThread::start().map_err(OpenError::SpawnThread)?;
         let table = Arc::new(SessionTable::default());
+        let (name, raft) = (&opening.plan.name, thread.handle().clone());
         let parts = LinksParts {
             id: marker.map(|marker| NodeId(marker.id)),
-            name: opening.plan.name.to_string(),
-            incarnation,
             identity: marker.and_then(known_identity),
-            software: BuildInfo::current().to_semver(),
-            version: table.watch_version(),
-            listen,
-            proof: proof(&part.proof)?,
-            raft: thread.handle().clone(),
-            messages: Handle::current(),
-            bounds: links::Bounds::default(),
-            only_private_peers: part.is_cookie_well_known,
-            known_addresses: super::hosts_file::known_addresses,
+            ..links_parts(opening.config, name, part, &table, raft)?
         };
+        let incarnation = parts.incarnation;
         let policy = part.is_cookie_well_known.then(|| {
             let policy = WellKnownCookiePolicy::new(&opening.plan.name, &part.role, &opening.store);
             Arc::new(policy) as Arc<dyn links::PeerPolicy>
@@ -445,6 +437,32 @@ impl NodeLinks {
             jobs: Default::default(),
         }))
     }
+}
+
+/// Returns the settings for the links of a node that presents no identity.
+pub(super) fn links_parts(
+    config: &meerkat_config::Config,
+    name: &meerkat_config::NodeName,
+    part: &ClusterPlan,
+    table: &SessionTable,
+    raft: Handle,
+) -> Result<LinksParts, OpenError> {
+    Ok(LinksParts {
+        id: None,
+        name: name.to_string(),
+        incarnation: micros(),
+        identity: None,
+        software: BuildInfo::current().to_semver(),
+        version: table.watch_version(),
+        supported: OLDEST..=READS,
+        listen: config.cluster.listen,
+        proof: proof(&part.proof)?,
+        raft,
+        messages: Handle::current(),
+        bounds: links::Bounds::default(),
+        only_private_peers: part.is_cookie_well_known,
+        known_addresses: super::hosts_file::known_addresses,
+    })
 }
 
 fn known_identity(marker: &NodeFile) -> Option<Bytes> {

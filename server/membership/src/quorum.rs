@@ -13,9 +13,7 @@ impl ClusterNode {
 
     /// Unlike `ClusterStatus::has_quorum`, this is false if the node's leader has lost its quorum.
     pub(crate) fn hears_quorum(&self) -> bool {
-        let history = self.member.history();
-        let is_confirmed = !history.is_hashed() || history.quorum().is_some();
-        is_confirmed && self.member.status().has_quorum
+        self.member.history().quorum().is_some() && self.member.status().has_quorum
     }
 
     /// Returns whether this node has no quorum, and a history that differs from another node's.

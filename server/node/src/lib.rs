@@ -299,6 +299,8 @@ impl Node {
         // which gives a better error.
         let _ = monitoring.listen(&config, &metrics);
         let plan = plan(&config, data_dir)?;
+        let refused = meerkat_membership::refuse_older_nodes(&config, data_dir);
+        refused.await.map_err(StartError::Cluster)?;
         let store = {
             let backend = meerkat_backends::backend(&config, data_dir);
             let waiting = format!("waiting for {}, or its migration", backend.description());

@@ -58,6 +58,9 @@ pub enum Mismatch {
     /// It is an outdated copy: same timeline, but an earlier generation.
     #[error("it is an outdated copy of the database")]
     OldGeneration,
+    /// Its schema is below the oldest on which a node serves.
+    #[error("it predates the upgrade to this release")]
+    OldSchema,
 }
 
 /// The part of a store that follows its database through failovers.

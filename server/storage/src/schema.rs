@@ -15,17 +15,22 @@ use serde::{Deserialize, Serialize};
 use crate::wrapper::store_trait;
 use crate::{StoreFut, WriterId};
 
+/// The oldest schema on which a node serves: the newest of the previous release. Opening a database
+/// finishes all migrations up to it.
+pub const OLDEST: u32 = 23;
+
 /// The migration status of a database, as seen by this binary. For a binary whose newest migration
-/// is 10:
+/// is 24:
 ///
 /// ```text
 /// version  prepared
 ///       0         0   no tables yet: the next start creates them, finished
-///       9         9   previous release: the next start prepares 10
-///       9        10   prepared: nodes that support only 9 can still use the database
-///      10        10   finished: those nodes are refused
-///      10        11   a newer Meerkat has prepared its migration; this binary can continue
-///      11        11   that migration is finished: this binary is refused
+///      21        21   outdated: the next start finishes 23, and prepares 24
+///      23        23   previous release: the next start prepares 24
+///      23        24   prepared: nodes that support only 23 can still use the database
+///      24        24   finished: those nodes are refused
+///      24        25   a newer Meerkat has prepared its migration; this binary can continue
+///      25        25   that migration is finished: this binary is refused
 /// ```
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SchemaStatus {
@@ -38,6 +43,11 @@ pub struct SchemaStatus {
 }
 
 impl SchemaStatus {
+    /// Returns true if the database has tables, but its schema is below [`OLDEST`].
+    pub fn is_outdated(&self) -> bool {
+        (1..OLDEST).contains(&self.version)
+    }
+
     /// Returns true if all migrations of this binary are finished, so that a rollback to an earlier
     /// release is impossible.
     pub fn is_finished(&self) -> bool {

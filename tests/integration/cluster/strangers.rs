@@ -31,6 +31,7 @@ fn probe_as(name: &str, address: &str) -> Result<(), ConnectError> {
             identity: None,
             software: "0.1.0".into(),
             version: watch::Sender::new(1).subscribe(),
+            supported: cluster::wire::OLDEST..=cluster::wire::READS,
             listen: ([127, 0, 0, 1], 0).into(),
             proof: Proof::Cookie("meerkat".into()),
             raft: Handle::current(),

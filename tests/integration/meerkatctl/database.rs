@@ -91,7 +91,7 @@ fn sqlite_file_is_created_inspected_and_checked() {
 }
 
 #[test]
-fn an_upgrade_is_reported_and_finished_while_the_server_runs() {
+fn an_outdated_schema_is_reported_and_migrated_by_the_start() {
     let mut server = ProcessServer::absent();
     std::fs::create_dir(server.data()).expect("a directory");
     let runtime = tokio::runtime::Runtime::new().expect("a runtime");
@@ -118,23 +118,6 @@ fn an_upgrade_is_reported_and_finished_while_the_server_runs() {
     server.run(&[]);
     server.started();
     server.account("juliet");
-    let message =
-        format!("9; {newest} is prepared, and not finished: older servers may use it too\n");
-    let prepared = db(&server, &[], &["status"]).done();
-    assert!(
-        prepared.contains(&format!("schema    {message}")),
-        "{prepared}"
-    );
-    assert!(
-        prepared.contains("\nfinish    automatically from 20"),
-        "{prepared}"
-    );
-    let checked = db(&server, &[], &["check"]).done();
-    assert_eq!(
-        checked,
-        format!("no inconsistencies found\nthe schema is {message}")
-    );
-
     let finished = db(&server, &[], &["migrate", "--finish"]).done();
     assert!(
         finished.contains(&format!("schema    {newest}, the newest\n")),

@@ -11,7 +11,6 @@ use meerkat_services::archive::retention::{expire_archives, maintain_partitions}
 use meerkat_storage::archive::RetentionPolicy;
 use meerkat_storage::jobs::lease::JobLease;
 use meerkat_storage::*;
-use meerkat_tests::released;
 use meerkat_tests::services::postgres::PostgresServer;
 use sqlx::postgres::PgConnection;
 use sqlx::{AssertSqlSafe, Connection};
@@ -55,10 +54,9 @@ async fn queued(store: &Postgres, owner: AccountNumber) -> Vec<MessageId> {
 }
 
 #[tokio::test]
-async fn large_month_is_split_into_days_once_the_upgrade_is_finished() {
+async fn large_month_is_split_into_days() {
     let server = PostgresServer::shared();
     let url = server.database().await;
-    execute(&url, &released::postgres()).await;
     let mut options = options(&url);
     options.partition_bytes = 1;
     let store = Postgres::open(options.clone()).await.expect("opens");
@@ -72,11 +70,6 @@ async fn large_month_is_split_into_days_once_the_upgrade_is_finished() {
         store.save(drafts).await.expect("saves")[0]
     };
     let mut ids = vec![save(next_month - DAY / 2).await];
-    let report = store.maintain_archives(&held, &keep_all).await;
-    let created = report.expect("maintains").created;
-    assert!(created.iter().all(|name| name.len() == 7), "{created:?}");
-
-    store.finish_schema(Finish::Now).await.expect("finishes");
     for day in 0..3 {
         let report = store.maintain_archives(&held, &keep_all).await;
         let created = report.expect("maintains").created;

@@ -26,7 +26,7 @@ const NURSE: AccountNumber = AccountNumber(3);
 const ALL: [AccountNumber; 3] = [ROMEO, JULIET, NURSE];
 
 const SLOW: &str = "<message><body>slow</body></message>";
-/// The arguments that both save functions share: `SLOW`, archived and pending for Romeo.
+/// The first arguments of a save: `SLOW`, archived and pending for Romeo.
 const MESSAGE_FOR_ROMEO: &str = "pg_backend_pid(), 'slow', 1, '{1}',
     ARRAY['<message><body>slow</body></message>']::bytea[], ARRAY['{1}'], '{1}', '{1}', '{3}', '{0}'";
 
@@ -254,45 +254,6 @@ async fn the_full_text_index_does_not_pass_a_slow_commit() {
     database.execute("COMMIT").await;
     assert_eq!(early.await.expect("ends"), 1);
     assert_eq!(search(ROMEO).await.expect("ends"), 1);
-}
-
-#[tokio::test]
-async fn saves_take_the_global_lock_until_the_upgrade_is_finished() {
-    let mut database = Database::new().await;
-    let unfinish = "UPDATE meerkat_schema SET version = 15";
-    database.execute(unfinish).await;
-    database.begin_save_for_romeo().await;
-    let blocked = database.blocked_save(&[JULIET]).await;
-    database.execute("COMMIT").await;
-    blocked.await.expect("saves");
-}
-
-/// Both kinds of transaction can be open when the upgrade is finished.
-#[tokio::test]
-async fn saves_of_an_earlier_release_and_saves_with_owner_locks_exclude_each_other() {
-    let mut database = Database::new().await;
-    let old_save = format!("SELECT first FROM meerkat_save({MESSAGE_FOR_ROMEO})");
-    database.execute(&format!("BEGIN; {old_save}")).await;
-    let blocked = database.blocked_save(&[JULIET]).await;
-    database.execute("COMMIT").await;
-    let new = blocked.await.expect("saves");
-    assert!(waiting(&database.store, ROMEO).await[SLOW] < new);
-
-    let mut old_node = PgConnection::connect(&database.url)
-        .await
-        .expect("connects");
-    let forget = "DELETE FROM committed WHERE node = 'slow'";
-    database.execute(forget).await;
-    database.begin_save_for_romeo().await;
-    let old = tokio::spawn(async move {
-        let save = sqlx::query_scalar::<_, i64>(AssertSqlSafe(old_save));
-        save.fetch_one(&mut old_node).await.expect("saves")
-    });
-    database.until_blocked(1).await;
-    database.execute("COMMIT").await;
-    let old = MessageId(old.await.expect("ends") as u64);
-    let queue = database.store.waiting(ROMEO, new, 10).await.expect("reads");
-    assert_eq!((queue.len(), queue[1].id), (2, old));
 }
 
 #[tokio::test]

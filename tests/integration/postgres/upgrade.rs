@@ -2,18 +2,17 @@
 //! only PostgreSQL allows.
 
 use std::assert_matches;
-use std::sync::Arc;
 use std::time::Duration;
 
-use cluster::{Boot, SingleNode};
 use meerkat_backends::postgres::{Postgres, tools};
-use meerkat_storage::{Capabilities, Capability, Finish, SchemaStatus, Store, StoreError, Upgrade};
+use meerkat_storage::schema::OLDEST;
+use meerkat_storage::{Store, StoreError, Upgrade};
 use meerkat_tests::services::postgres::PostgresServer;
 use meerkat_tests::wait::TIMEOUT;
 use meerkat_tests::{released, wait_until};
 use sqlx::postgres::PgConnection;
 use sqlx::{AssertSqlSafe, Connection};
-use tokio::task::JoinSet;
+use tokio::task::{JoinHandle, JoinSet};
 
 use crate::postgres::fixture::{create, open, options, save, waiting};
 
@@ -43,7 +42,7 @@ async fn version(connection: &mut PgConnection) -> i32 {
 }
 
 #[tokio::test]
-async fn concurrent_starts_prepare_the_schema_once() {
+async fn concurrent_starts_migrate_the_schema_once() {
     let url = released().await;
     let mut starts = JoinSet::new();
     for _ in 0..8 {
@@ -52,9 +51,8 @@ async fn concurrent_starts_prepare_the_schema_once() {
     }
     for store in starts.join_all().await {
         let schema = store.schema().await.expect("reads");
-        assert_eq!((schema.version, schema.prepared), (9, schema.newest));
+        assert_eq!((schema.version, schema.prepared), (OLDEST, schema.newest));
     }
-    assert_eq!(version(&mut connect(&url).await).await, 9);
 }
 
 /// The table is locked as by a backup. A start that is aborted meanwhile, as by a kill, leaves no
@@ -92,62 +90,81 @@ async fn migration_waits_for_table_locks_and_can_be_aborted() {
     assert_eq!((untouched.version, untouched.prepared), (9, 9));
 
     let schema = open(&url).await.schema().await.expect("reads");
-    assert_eq!((schema.version, schema.prepared), (9, schema.newest));
+    assert_eq!((schema.version, schema.prepared), (OLDEST, schema.newest));
+}
+
+/// Records a write probe every few moments, as a running node does, and waits for the first.
+async fn run_older_node(url: &str) -> JoinHandle<()> {
+    let mut older = connect(url).await;
+    let probe = |number| format!("SELECT meerkat_note(77, 1, 'chat2', {number}, NULL)");
+    execute(&mut older, &probe(1)).await;
+    tokio::spawn(async move {
+        for number in 2..i32::MAX {
+            execute(&mut older, &probe(number)).await;
+            tokio::time::sleep(Duration::from_millis(50)).await;
+        }
+    })
+}
+
+async fn refusal_of_start(url: &str) -> String {
+    let before = tools::schema_status(&options(url)).await;
+    let Err(StoreError::Conflict(message)) = Postgres::open(options(url)).await else {
+        panic!("the database was opened despite an older node")
+    };
+    assert_eq!(
+        tools::migrate(&options(url)).await,
+        Err(StoreError::Conflict(message.clone()))
+    );
+    assert_eq!(tools::schema_status(&options(url)).await, before);
+    message
 }
 
 #[tokio::test]
-async fn upgrade_cannot_be_finished_while_an_older_server_runs() {
+async fn database_is_migrated_only_once_the_nodes_of_an_old_release_have_stopped() {
     let url = released().await;
-    let store = open(&url).await;
-    let romeo = create(&store, "romeo@example.com").await.expect("creates");
-    // The first release records a write probe every few seconds.
-    let mut older = connect(&url).await;
-    let older = tokio::spawn(async move {
-        for number in 1..i32::MAX {
-            execute(
-                &mut older,
-                &format!("SELECT meerkat_note(77, 1, 'chat2', {number}, NULL)"),
-            )
-            .await;
-            tokio::time::sleep(Duration::from_millis(50)).await;
-        }
-    });
-    while tools::status(&options(&url))
-        .await
-        .expect("reads")
-        .servers
-        .iter()
-        .all(|server| server.name != "chat2")
-    {
-        tokio::task::yield_now().await;
-    }
-    let Err(StoreError::Conflict(message)) = store.finish_schema(Finish::Now).await else {
-        panic!("the upgrade was finished despite an older server")
-    };
+    let older = run_older_node(&url).await;
+    let message = refusal_of_start(&url).await;
     assert!(
-        message.contains("an older Meerkat on chat2, which supports schemas up to 9"),
+        message
+            .contains("on chat2, which supports schemas up to 9: back up the data, stop all nodes"),
         "{message}"
     );
-    let message = tools::finish(&options(&url)).await;
-    assert_matches!(message, Err(StoreError::Conflict(_)));
+    assert_matches!(
+        tools::finish(&options(&url)).await,
+        Err(StoreError::Conflict(_))
+    );
 
     older.abort();
     assert!(older.await.is_err_and(|error| error.is_cancelled()));
-    execute(
-        &mut connect(&url).await,
-        "UPDATE committed SET time = time - interval '1 minute' WHERE boot = 77",
-    )
-    .await;
-    tools::finish(&options(&url)).await.expect("finishes");
-    // The running server notices the change and keeps working.
-    assert!(store.schema().await.expect("reads").is_finished());
+    let stopped = "UPDATE committed SET time = now() - interval '19 seconds'";
+    execute(&mut connect(&url).await, stopped).await;
+    let store = open(&url).await;
+    let romeo = create(&store, "romeo@example.com").await.expect("creates");
     save(&store, &[romeo], "one").await.expect("saves");
     assert_eq!(waiting(&store, romeo).await.len(), 1);
 }
 
-/// The user's privileges were granted before the upgrade added its tables.
 #[tokio::test]
-async fn read_only_user_can_query_the_schema_status() {
+async fn node_starts_beside_the_previous_release_once_its_upgrade_is_finished() {
+    let url = PostgresServer::prepared().await;
+    let unfinished = format!(
+        "UPDATE meerkat_schema SET version = 21; INSERT INTO server_start (boot, knows) VALUES (77, {OLDEST})"
+    );
+    execute(&mut connect(&url).await, &unfinished).await;
+    let older = run_older_node(&url).await;
+    let message = refusal_of_start(&url).await;
+    assert!(
+        message.contains("`meerkatctl db migrate --finish`"),
+        "{message}"
+    );
+    tools::finish(&options(&url)).await.expect("finishes");
+    open(&url).await.health().await.expect("writes");
+    older.abort();
+}
+
+/// The user's privileges were granted before the migration added its tables.
+#[tokio::test]
+async fn read_only_user_can_query_the_schema_but_not_migrate_it() {
     let url = released().await;
     let reader = url
         .rsplit('/')
@@ -161,30 +178,45 @@ async fn read_only_user_can_query_the_schema_status() {
     let reading = options(&url.replacen("meerkat:", &format!("{reader}:"), 1));
     let before = tools::status(&reading).await.expect("reads");
     assert_eq!((before.schema, before.prepared_schema), (9, 9));
+    let refused = tools::migrate(&reading)
+        .await
+        .expect_err("no rights")
+        .reason();
+    assert!(
+        refused.contains("`meerkatctl db migrate` as the owner"),
+        "{refused}"
+    );
     let store = open(&url).await;
     store.health().await.expect("writes");
     let after = tools::status(&reading).await.expect("reads");
     assert_eq!(after.schema_status(), store.schema().await.expect("reads"));
-    assert!(after.schema_status().can_be_finished());
     // The user cannot run a server on the database.
     let refused = Postgres::open(reading).await.map(|_| ());
     assert_matches!(refused, Err(StoreError::Unavailable(_)));
-    let SchemaStatus { version, .. } = store.schema().await.expect("reads");
-    assert_eq!(version, 9);
 }
 
 #[tokio::test]
-async fn restore_of_an_earlier_schema_withdraws_a_capability() {
+async fn running_node_refuses_a_restored_schema_until_it_is_migrated() {
     let url = PostgresServer::prepared().await;
-    let node = Capabilities::new(open(&url).await, Arc::new(SingleNode::new(Boot(1))));
-    assert_eq!(node.check(Capability::Groups).await, Ok(true));
-    // The data now seems to come from another server.
+    let store = open(&url).await;
     let restore = "UPDATE meerkat_schema SET version = 18; UPDATE lineage SET instance = 'backup'";
     execute(&mut connect(&url).await, restore).await;
+    let is_refusal = |error: StoreError| error.reason().contains("predates the upgrade");
     wait_until!(
         TIMEOUT,
-        node.check(Capability::Groups).await == Ok(false),
+        store.health().await.is_err_and(is_refusal),
         "the node notices the restore"
     );
-    assert_eq!(node.check(Capability::PrivacyLists).await, Ok(true));
+    execute(
+        &mut connect(&url).await,
+        "UPDATE committed SET time = now() - interval '1 minute'",
+    )
+    .await;
+    tools::accept(&options(&url)).await.expect("accepts");
+    wait_until!(
+        TIMEOUT,
+        store.health().await.is_ok(),
+        "the node uses the database"
+    );
+    assert_eq!(store.schema().await.expect("reads").version, OLDEST);
 }

@@ -1,5 +1,4 @@
-//! Benchmarks the commits of many nodes on one PostgreSQL server, with locks for each owner and
-//! with the global lock that is used until an upgrade is finished.
+//! Benchmarks the commits of many nodes on one PostgreSQL server.
 //!
 //! ```text
 //! cargo run --release -p meerkat-tests --example commit_rate [WRITERS [LATENCY_MS [SECONDS]]]
@@ -19,13 +18,8 @@ async fn main() {
     let latency = Duration::from_millis(argument(2, 2));
     let time = Duration::from_secs(argument(3, 5));
     let writers = Writers::start(count, latency).await;
-    let report = async |name: &str, count: usize| {
+    for count in [1, count] {
         let rate = writers.commit_rate(count, time).await;
-        println!("{name:12}{count:4} writers {rate:8.0} commits/s");
-    };
-    report("owner locks", 1).await;
-    report("owner locks", count).await;
-    let unfinish = "UPDATE meerkat_schema SET version = 15";
-    writers.server.execute("postgres", unfinish).await;
-    report("global lock", count).await;
+        println!("{count:4} writers {rate:8.0} commits/s");
+    }
 }

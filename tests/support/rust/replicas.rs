@@ -247,7 +247,7 @@ impl Network {
             },
             seed: self.start + u64::from(id.0),
             start: self.start,
-            table: Arc::new(SessionTable::default().reading(self.reads)),
+            table: Arc::new(SessionTable::default().supporting(self.reads..=self.reads)),
             events: Arc::new(NoEvents),
         };
         let started = Member::start_with_records(parts, LOG_KEEP_BYTES).await;

@@ -209,7 +209,7 @@ impl HistoryGuard {
     }
 
     fn wrap(&self, to: NodeId, outline: LogHistory, request: &Bytes) -> Bytes {
-        // Otherwise the other node may run an earlier release.
+        // The log of a new cluster, or of an earlier release, has no hash until its version is raised.
         let is_understood = outline.is_hashed() || self.state.lock().conflicts.contains_key(&to);
         if !is_understood {
             return request.clone();

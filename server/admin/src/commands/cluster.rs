@@ -44,6 +44,7 @@ pub enum ClusterCommand {
     Drain(DrainNode),
     /// Raise the cluster version after upgrading all nodes. This happens automatically once the
     /// database upgrade is finished. Nodes of the previous release cannot rejoin afterwards
+    #[command(hide = true)]
     Upgrade {},
     /// Take a Raft snapshot and compact this node's log
     Snapshot {},

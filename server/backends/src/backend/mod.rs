@@ -20,7 +20,7 @@ use meerkat_base::finding::Finding;
 use meerkat_base::future::Fut;
 use meerkat_config::{Config, MainStore};
 use meerkat_storage::import::ImportTarget;
-use meerkat_storage::{SchemaStatus, Store, StoreError, StoreFut, StoreObserver};
+use meerkat_storage::{NodeRow, SchemaStatus, Store, StoreError, StoreFut, StoreObserver};
 use xmpp_core::BareJid;
 
 use crate::maintenance::backup::{Backup, BackupError};
@@ -103,12 +103,12 @@ pub trait Backend: Send + Sync {
         unsupported(NOT_PERSISTENT)
     }
 
-    /// Applies the additive schema migrations that this release needs.
+    /// Creates or migrates the schema, as [`Backend::open`] does.
     fn migrate(&self) -> StoreFut<'_, ()> {
         unsupported(NOT_PERSISTENT)
     }
 
-    /// Finishes the upgrade of a migrated schema. Earlier releases cannot use the database
+    /// Migrates the schema and finishes the upgrade. Earlier releases cannot use the database
     /// afterwards.
     fn finish_upgrade(&self) -> StoreFut<'_, ()> {
         unsupported(NOT_PERSISTENT)
@@ -124,8 +124,8 @@ pub trait Backend: Send + Sync {
         self.check()
     }
 
-    /// Returns the names of the nodes that have a copy of the database, if it is replicated.
-    fn replica_names(&self) -> StoreFut<'_, Vec<String>> {
+    /// Returns the nodes that have a copy of the database, if it is replicated.
+    fn replica_nodes(&self) -> StoreFut<'_, Vec<NodeRow>> {
         Box::pin(std::future::ready(Ok(Vec::new())))
     }
 

@@ -11,7 +11,7 @@ use meerkat_base::future::Fut;
 use meerkat_base::path_status::{may_exist, may_have_content};
 use meerkat_config::Config;
 use meerkat_storage::import::ImportTarget;
-use meerkat_storage::{SchemaStatus, Store, StoreFut, StoreObserver};
+use meerkat_storage::{NodeRow, SchemaStatus, Store, StoreFut, StoreObserver};
 use xmpp_core::BareJid;
 
 use super::Backend;
@@ -120,8 +120,8 @@ impl Backend for SqliteBackend<'_> {
         Box::pin(async move { tools::check(&self.options()).await })
     }
 
-    fn replica_names(&self) -> StoreFut<'_, Vec<String>> {
-        Box::pin(async move { tools::replica_names(&self.options()).await })
+    fn replica_nodes(&self) -> StoreFut<'_, Vec<NodeRow>> {
+        Box::pin(async move { tools::replica_nodes(&self.options()).await })
     }
 
     fn read_items<'a>(

@@ -5,6 +5,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use meerkat_base::finding::Finding;
 use meerkat_pgconnect::UrlWarning;
+use meerkat_storage::schema::OLDEST;
 use meerkat_storage::{SchemaStatus, StoreError};
 use sqlx::Connection;
 use sqlx::postgres::PgConnection;
@@ -214,6 +215,13 @@ async fn write(connection: &mut PgConnection, options: &Options) -> Result<Findi
             "start the newer Meerkat, or restore a backup from before the upgrade",
         ));
     }
+    if schema.is_outdated()
+        && let Some(node) = super::upgrade::servers(connection).await?.first()
+    {
+        let seen = super::upgrade::in_use_by(node, named).reason();
+        let advice = "this release does not start until then (docs/operate/upgrade.md)";
+        return Ok(Finding::failed(CHECK, seen, advice));
+    }
     if prepared < newest {
         let mut trying = connection.begin().await?;
         let made = sqlx::raw_sql("CREATE TABLE meerkat_doctor (one integer)")
@@ -370,15 +378,12 @@ async fn connection_capacity(
 /// Checks that the lock table is large enough for the existing partitions, and for the saves of the
 /// running nodes.
 async fn locks(connection: &mut PgConnection) -> Result<Vec<Finding>, sqlx::Error> {
-    let version = schema::read_status(connection).await?.version;
-    if version < schema::FIRST_WITH_PARTITIONS {
+    if schema::read_status(connection).await?.version < OLDEST {
         return Ok(Vec::new());
     }
     let table = LockTable::query(connection).await?;
     let mut shortages = Vec::from_iter(table.shortage());
-    if version >= schema::FIRST_WITH_OWNER_LOCKS {
-        shortages.extend(table.shortage_for_saves(connection).await?);
-    }
+    shortages.extend(table.shortage_for_saves(connection).await?);
     let warning = |(seen, advice): (String, String)| Finding::warning(CHECK, seen, advice);
     Ok(shortages.into_iter().map(warning).collect())
 }

@@ -57,8 +57,12 @@ async fn open_target(mut options: Options) -> Result<ImportTarget, OpenError> {
     options.is_durable = false;
     let store = Box::pin(Postgres::open_now(options, Purpose::Import)).await?;
     let explain = Box::new(move |failure: Failure| open_error(failure, &named).error());
-    let target = import::target(Arc::new(store), Box::new(connection), explain, border).await;
-    target.map_err(OpenError::Permanent)
+    Ok(import::target(
+        Arc::new(store),
+        Box::new(connection),
+        explain,
+        border,
+    ))
 }
 
 async fn begin(connection: &mut PgConnection, place: &str) -> Result<ImportBorder, WriteFailure> {

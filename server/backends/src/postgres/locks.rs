@@ -53,7 +53,7 @@ impl LockTable {
     }
 
     /// Returns the problem and advice if the running nodes cannot each lock the owners of a full
-    /// batch. Needs schema 16.
+    /// batch.
     pub async fn shortage_for_saves(
         &self,
         connection: &mut PgConnection,

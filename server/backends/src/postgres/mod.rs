@@ -121,7 +121,7 @@ enum Purpose {
 }
 
 impl Postgres {
-    /// Opens the database and applies pending additive migrations. Retries while the database is
+    /// Opens the database and migrates its schema. Retries while the database is
     /// temporarily unavailable, so an error is permanent. Its message is meant for the operator.
     pub fn open(options: Options) -> StoreFut<'static, Postgres> {
         Box::pin(Postgres::open_with_retries(options))

@@ -1,28 +1,25 @@
 //! Schema migrations: embedded, numbered and append-only (see `sql/migrations.rs`). If several
-//! nodes start at once, one migrates under a lock, with one transaction per migration, and the
-//! others find the work done.
+//! nodes start at once, one migrates under a lock and in one transaction, and the others find
+//! the work done.
 
 use std::fmt::Write;
 use std::time::Duration;
 
+use meerkat_storage::schema::OLDEST;
 use meerkat_storage::{SchemaStatus, StoreError};
 use sqlx::postgres::PgConnection;
 use sqlx::{AssertSqlSafe, Connection, Postgres, Transaction};
 
 use super::connect::OpenError;
 use super::failure::{ErrorContext, postgres};
-use crate::sql::migrations::{Migration, Migrations, RELEASED, refuse_newer};
+use super::upgrade;
+use crate::sql::migrations::{Migration, Migrations, Pending, refuse_newer};
 
 /// The migrations. A released migration is never changed.
 pub static STEPS: Migrations = Migrations(&include!(concat!(
     env!("OUT_DIR"),
     "/postgres_migrations.rs"
 )));
-
-/// The first schema version with partitioned messages.
-pub const FIRST_WITH_PARTITIONS: u32 = 4;
-/// The first schema version in which a save locks only its owners.
-pub const FIRST_WITH_OWNER_LOCKS: u32 = 16;
 
 /// The single-row table that holds the schema version. Migration 10 adds columns to it.
 const VERSION_TABLE: &str = "\
@@ -85,8 +82,8 @@ pub async fn read_status(connection: &mut PgConnection) -> Result<SchemaStatus, 
     Ok(STEPS.status(version.into(), prepared.unwrap_or(version).into()))
 }
 
-/// Creates the tables of a new database, or applies the additive part of each pending migration.
-/// Rejects a schema that a newer Meerkat has finished.
+/// Creates the tables of a new database, or prepares all migrations and finishes those up to
+/// [`OLDEST`]. Rejects a schema that a newer Meerkat has finished, and an outdated one that is in use.
 pub async fn migrate(
     mut connection: PgConnection,
     named: &ErrorContext,
@@ -96,15 +93,17 @@ pub async fn migrate(
     if schema.version == 0 {
         refuse_other_server(&mut connection, named).await?;
     }
-    if schema.version < RELEASED {
-        schema = create(&mut connection)
-            .await
-            .map_err(|error| refused(error, named))?;
+    if schema.is_outdated() {
+        let running = upgrade::find_older_node(&mut connection, u32::MAX);
+        let running = running.await.map_err(error)?;
+        // A node of this release writes only after it has migrated the database.
+        schema = read_status(&mut connection).await.map_err(error)?;
+        if let Some(node) = running.filter(|_| schema.is_outdated()) {
+            return Err(OpenError::Permanent(upgrade::in_use_by(&node, named)));
+        }
     }
-    while schema.prepared < schema.newest && !schema.is_too_new() {
-        schema = change(&mut connection, MigrationPhase::Adds)
-            .await
-            .map_err(|error| refused(error, named))?;
+    if STEPS.pending(schema, OLDEST).is_some() {
+        schema = change(&mut connection, OLDEST, named).await?;
     }
     refuse_newer(schema, &named.place).map_err(OpenError::Permanent)?;
     Ok(connection)
@@ -146,124 +145,66 @@ async fn lock_schema(
     Ok((transaction, schema))
 }
 
-/// Creates the whole schema in a new database, or upgrades a pre-release database to the first
-/// release's schema. Another node may have done so meanwhile.
-async fn create(connection: &mut PgConnection) -> Result<SchemaStatus, sqlx::Error> {
-    let (mut transaction, found) = lock_schema(connection).await?;
-    if found.version >= RELEASED {
-        // Roll back explicitly rather than on drop, because other nodes wait for the lock.
-        transaction.rollback().await?;
-        return Ok(found);
-    }
-    if found.version == 0 {
-        for sql in std::iter::once(VERSION_TABLE).chain(STEPS.all_sql()) {
-            sqlx::raw_sql(sql).execute(&mut *transaction).await?;
-        }
-        sqlx::raw_sql(AssertSqlSafe(first_version()))
-            .execute(&mut *transaction)
-            .await?;
-    }
-    for (version, sql) in STEPS
-        .released_after(found.version)
-        .filter(|_| found.version > 0)
-    {
-        sqlx::raw_sql(sql).execute(&mut *transaction).await?;
-        let note = sqlx::query("UPDATE meerkat_schema SET version = $1, changed = now()")
-            .bind(version as i32);
-        note.execute(&mut *transaction).await?;
-    }
-    let schema = read_status(&mut transaction).await?;
-    transaction.commit().await?;
-    tracing::info!(version = schema.version, "initialised the database schema");
-    Ok(schema)
-}
-
-/// The two phases of a migration.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum MigrationPhase {
-    Adds,
-    Finish,
-}
-
-/// Applies this phase of the next migration that lacks it, unless another node already has. Returns
-/// the resulting schema versions.
+/// Prepares all migrations and finishes those up to `finish`, unless another node already has.
+/// Returns the resulting schema versions.
 pub async fn change(
     connection: &mut PgConnection,
-    part: MigrationPhase,
-) -> Result<SchemaStatus, sqlx::Error> {
+    finish: u32,
+    named: &ErrorContext,
+) -> Result<SchemaStatus, OpenError> {
+    let mut outcome = try_to_change(connection, finish).await;
     for _ in 1..LOCK_ATTEMPTS {
-        match try_to_change(connection, part).await {
-            Err(error) if is_lock_conflict(&error) => tokio::time::sleep(LOCK_PAUSE).await,
-            outcome => return outcome,
+        if !outcome.as_ref().is_err_and(is_lock_conflict) {
+            break;
         }
+        tokio::time::sleep(LOCK_PAUSE).await;
+        outcome = try_to_change(connection, finish).await;
     }
-    try_to_change(connection, part).await
+    outcome.map_err(|error| refused(error, named))
 }
 
 async fn try_to_change(
     connection: &mut PgConnection,
-    part: MigrationPhase,
+    finish: u32,
 ) -> Result<SchemaStatus, sqlx::Error> {
+    // Roll back explicitly rather than with the connection's next statement, because others wait for
+    // the transaction's locks.
     let (mut transaction, found) = lock_schema(connection).await?;
-    let version = 1 + match part {
-        MigrationPhase::Adds => found.prepared,
-        MigrationPhase::Finish => found.version,
-    };
-    let step = STEPS
-        .get(version)
-        .filter(|_| part == MigrationPhase::Adds || version <= found.prepared);
-    let Some(step) = step else {
+    let Some(pending) = STEPS.pending(found, finish) else {
         transaction.rollback().await?;
         return Ok(found);
     };
-    // Roll back immediately rather than with the connection's next statement, because others wait
-    // for its locks.
-    if let Err(error) = apply(&mut transaction, part, version, step).await {
+    if let Err(error) = apply(&mut transaction, found, &pending).await {
         transaction.rollback().await?;
         return Err(error);
     }
-    let schema = read_status(&mut transaction).await?;
     transaction.commit().await?;
-    match part {
-        MigrationPhase::Adds => tracing::info!(
-            version,
-            "the database is prepared for this version's schema"
-        ),
-        MigrationPhase::Finish => {
-            tracing::info!(
-                version,
-                "the schema is finished: older releases can no longer use the database"
-            )
-        }
-    }
-    Ok(schema)
+    pending.log(found);
+    Ok(STEPS.status(pending.version.into(), pending.prepared.into()))
 }
 
 async fn apply(
     connection: &mut PgConnection,
-    part: MigrationPhase,
-    version: u32,
-    step: &'static Migration,
+    found: SchemaStatus,
+    pending: &Pending,
 ) -> Result<(), sqlx::Error> {
-    sqlx::raw_sql(LOCK_WAIT).execute(&mut *connection).await?;
-    let (sql, note) = match part {
-        MigrationPhase::Adds => (
-            step.adds,
-            "UPDATE meerkat_schema SET prepared = $1, since = clock_timestamp()",
-        ),
-        MigrationPhase::Finish => (
-            step.finish,
-            "UPDATE meerkat_schema SET version = $1, changed = clock_timestamp()",
+    let (version, prepared) = (pending.version, pending.prepared);
+    let (first, record) = match found.version {
+        0 => (VERSION_TABLE, first_version()),
+        _ => (
+            LOCK_WAIT,
+            format!(
+                "UPDATE meerkat_schema SET version = {version}, prepared = {prepared}, changed = clock_timestamp(),
+                     since = CASE WHEN prepared < {prepared} THEN clock_timestamp() ELSE since END"
+            ),
         ),
     };
-    if !sql.is_empty() {
-        sqlx::raw_sql(sql).execute(&mut *connection).await?;
+    sqlx::raw_sql(first).execute(&mut *connection).await?;
+    for &script in &pending.scripts {
+        sqlx::raw_sql(script).execute(&mut *connection).await?;
     }
-    sqlx::query(note)
-        .bind(version as i32)
-        .execute(connection)
-        .await?;
-    Ok(())
+    let record = sqlx::raw_sql(AssertSqlSafe(record));
+    record.execute(connection).await.map(drop)
 }
 
 /// Returns whether a statement failed only because other sessions are using the tables.
@@ -317,7 +258,8 @@ fn refused(error: sqlx::Error, named: &ErrorContext) -> OpenError {
             named.place
         ))),
         "42501" => OpenError::Permanent(StoreError::Unavailable(format!(
-            "permission to create tables in {} is denied ({said}): GRANT CREATE ON SCHEMA public, or make the user its owner",
+            "permission to create tables in {} is denied ({said}): GRANT CREATE ON SCHEMA public, or make the user its owner, \
+             or run `meerkatctl db migrate` as the owner",
             named.place
         ))),
         // A starting node retries.

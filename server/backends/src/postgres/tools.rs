@@ -14,7 +14,6 @@ use super::{Options, Postgres, Purpose, leases, schema, upgrade};
 use crate::maintenance::status::{AcceptedDatabase, AccessChanges, DatabaseStatus};
 use crate::sql::carry_over;
 use crate::sql::items::ITEMS_BY_JID;
-use crate::sql::migrations::RELEASED;
 
 /// Returns the database's schema versions, size, row counts, running nodes and leases.
 pub async fn status(options: &Options) -> Result<DatabaseStatus, StoreError> {
@@ -28,6 +27,8 @@ pub async fn status(options: &Options) -> Result<DatabaseStatus, StoreError> {
     .await
     .map_err(error)?;
     let mut counts = [0i64; 3];
+    let (mut leases, mut servers) = (Vec::new(), Vec::new());
+    let mut unindexed: Option<i64> = None;
     if schema.version > 0 {
         let tables = [
             "account WHERE domain <> 'meerkat.invalid'
@@ -45,25 +46,14 @@ pub async fn status(options: &Options) -> Result<DatabaseStatus, StoreError> {
             .iter_mut()
             .zip(found)
             .for_each(|(count, found)| *count = found);
-    }
-    let leases = match schema.version {
-        ..LEASES => Vec::new(),
-        _ => leases::held(&mut connection).await.map_err(error)?,
-    };
-    let unindexed = "SELECT (SELECT count(*) FROM message WHERE id > indexed) FROM text_progress";
-    let unindexed: Option<i64> = match schema.version {
-        ..WORDS => None,
-        _ => sqlx::query_scalar(unindexed)
-            .fetch_optional(&mut connection)
-            .await
-            .map_err(error)?,
-    };
-    let mut servers = Vec::new();
-    let mut new_since = None;
-    if schema.prepared > RELEASED {
+        leases = leases::held(&mut connection).await.map_err(error)?;
         servers = upgrade::servers(&mut connection).await.map_err(error)?;
+        let sql = "SELECT (SELECT count(*) FROM message WHERE id > indexed) FROM text_progress";
+        let count = sqlx::query_scalar(sql).fetch_optional(&mut connection);
+        unindexed = count.await.map_err(error)?;
     }
-    if !servers.is_empty() && !schema.is_finished() {
+    let mut new_since = None;
+    if !servers.is_empty() && schema.can_be_finished() {
         new_since = upgrade::new_since(&mut connection).await.map_err(error)?;
     }
     let [accounts, messages, waiting] = counts.map(|count| count as u64);
@@ -88,11 +78,7 @@ pub async fn status(options: &Options) -> Result<DatabaseStatus, StoreError> {
     })
 }
 
-/// The first schema versions with leases and with the full-text index.
-const LEASES: u32 = 3;
-const WORDS: u32 = 4;
-
-/// Creates the schema, or applies the additive part of each pending migration.
+/// Creates or migrates the schema, as a starting node does.
 pub async fn migrate(options: &Options) -> Result<(), StoreError> {
     let connection = connect::connect(options).await.map_err(OpenError::error)?;
     schema::migrate(connection, &options.context)
@@ -101,9 +87,10 @@ pub async fn migrate(options: &Options) -> Result<(), StoreError> {
         .map_err(OpenError::error)
 }
 
-/// Finishes the schema upgrade. Fails while a node of an older release uses the database.
+/// Like [`migrate`], but finishes all migrations. Fails while a node that lacks one uses the database.
 pub async fn finish(options: &Options) -> Result<(), StoreError> {
-    upgrade::finish(options, Finish::Now).await.map(|_| ())
+    upgrade::finish(options, Finish::Now).await?;
+    migrate(options).await
 }
 
 /// Makes the nodes use this database, whichever they used before.

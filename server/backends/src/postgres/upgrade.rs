@@ -3,17 +3,21 @@
 
 use std::time::Duration;
 
+use cluster::links::Reason;
 use meerkat_base::time::Millis;
-use meerkat_storage::schema::DatabaseClient;
+use meerkat_storage::schema::{DatabaseClient, OLDEST};
 use meerkat_storage::{Finish, SchemaStatus, StoreError, StoreFut, Upgrade, WriterId};
+use sqlx::AssertSqlSafe;
 use sqlx::postgres::PgConnection;
+use tokio::time::Instant;
 
 use super::connect::{self, OpenError};
 use super::failure::ErrorContext;
-use super::schema::{self, MigrationPhase, STEPS};
+use super::schema::{self, STEPS};
 use super::{Options, Postgres};
-use crate::sql::migrations::RELEASED;
 
+/// The schema of the first release, which has no table `server_start`.
+const FIRST_RELEASE: i32 = 9;
 /// A node counts as stopped after this long without a commit. Running nodes commit a probe every
 /// five seconds.
 const GONE_AFTER: Duration = Duration::from_secs(20);
@@ -36,7 +40,7 @@ impl Upgrade for Postgres {
 
     fn servers<'a>(&'a self) -> StoreFut<'a, Vec<DatabaseClient>> {
         Box::pin(async move {
-            let (gone_after, oldest) = (GONE_AFTER.as_secs_f64(), RELEASED as i32);
+            let (gone_after, oldest) = (GONE_AFTER.as_secs_f64(), FIRST_RELEASE);
             let query = || sqlx::query_as(SERVERS).bind(gone_after).bind(oldest);
             let starts: Vec<Start> = self.pool.all(&query).await?;
             Ok(starts.into_iter().map(client).collect())
@@ -50,12 +54,17 @@ pub async fn finish(options: &Options, when: Finish) -> Result<SchemaStatus, Sto
     let named = &options.context;
     let error = |error: sqlx::Error| named.error(&error);
     let mut connection = connect::connect(options).await.map_err(OpenError::error)?;
-    let mut schema = schema::read_status(&mut connection).await.map_err(error)?;
-    if schema.is_finished() {
+    let schema = schema::read_status(&mut connection).await.map_err(error)?;
+    if schema.is_finished() || schema.version == 0 {
         return Ok(schema);
     }
     match when {
-        Finish::Now => wait_for_older_nodes(&mut connection, named).await?,
+        Finish::Now => {
+            let older = find_older_node(&mut connection, schema.newest);
+            if let Some(node) = older.await.map_err(error)? {
+                return Err(in_use_by(&node, named));
+            }
+        }
         // The database itself records the nodes of earlier releases.
         Finish::Later => return Ok(schema),
         Finish::After(time) => {
@@ -64,12 +73,8 @@ pub async fn finish(options: &Options, when: Finish) -> Result<SchemaStatus, Sto
             }
         }
     }
-    while !schema.is_finished() && schema.version < schema.prepared {
-        schema = schema::change(&mut connection, MigrationPhase::Finish)
-            .await
-            .map_err(error)?;
-    }
-    Ok(schema)
+    let finished = schema::change(&mut connection, schema.newest, named).await;
+    finished.map_err(OpenError::error)
 }
 
 /// Records the newest schema that this node supports, before the node writes anything else.
@@ -105,17 +110,22 @@ const SERVERS: &str =
     ORDER BY node, boot";
 
 async fn starts(connection: &mut PgConnection) -> Result<Vec<Start>, sqlx::Error> {
-    let starts = sqlx::query_as(SERVERS)
+    let mut sql = SERVERS.to_owned();
+    if schema::read_status(connection).await?.prepared <= FIRST_RELEASE as u32 {
+        sql = format!("WITH server_start (boot, knows) AS (SELECT 0::bigint, 0 LIMIT 0) {sql}");
+    }
+    let starts = sqlx::query_as(AssertSqlSafe(sql))
         .bind(GONE_AFTER.as_secs_f64())
-        .bind(RELEASED as i32);
+        .bind(FIRST_RELEASE);
     starts.fetch_all(connection).await
 }
 
 /// Returns the running nodes, for the operator. Returns none if the user may not read the tables,
 /// which happens if they were created after its privileges were granted.
 pub async fn servers(connection: &mut PgConnection) -> Result<Vec<DatabaseClient>, sqlx::Error> {
-    let may_read = "SELECT coalesce(has_table_privilege(to_regclass('server_start'), 'SELECT')
-         AND has_table_privilege('committed', 'SELECT'), false)";
+    let may_read =
+        "SELECT coalesce(has_table_privilege(to_regclass('server_start'), 'SELECT'), true)
+         AND has_table_privilege('committed', 'SELECT')";
     if !sqlx::query_scalar::<_, bool>(may_read)
         .fetch_one(&mut *connection)
         .await?
@@ -134,30 +144,45 @@ fn client((boot, name, knows, seen): Start) -> DatabaseClient {
     }
 }
 
-/// Waits until recently stopped nodes of older releases count as stopped. Fails as soon as such a
-/// node proves to be running.
-async fn wait_for_older_nodes(
+/// Returns a running node that does not support the schema `needed`. A node that has written recently
+/// is watched until it writes again, or counts as stopped.
+pub async fn find_older_node(
     connection: &mut PgConnection,
-    named: &ErrorContext,
-) -> Result<(), StoreError> {
-    let mut first: Option<Vec<Start>> = None;
-    loop {
-        let mut older = starts(connection)
-            .await
-            .map_err(|error| named.error(&error))?;
-        older.retain(|(_, _, knows, _)| *knows < STEPS.newest() as i32);
-        if older.is_empty() {
-            return Ok(());
-        }
-        let first = first.get_or_insert_with(|| older.clone());
-        if let Some((_, node, knows, _)) = older.iter().find(|start| !first.contains(start)) {
-            return Err(StoreError::Conflict(format!(
-                "{} is in use by an older Meerkat on {node}, which supports schemas up to {knows}: upgrade or stop it first",
-                named.place
-            )));
-        }
-        tokio::time::sleep(POLL_EVERY).await;
+    needed: u32,
+) -> Result<Option<DatabaseClient>, sqlx::Error> {
+    let is_older = |(_, _, knows, _): &Start| i64::from(*knows) < i64::from(needed);
+    let (before, deadline) = (starts(connection).await?, Instant::now() + GONE_AFTER);
+    let mut is_recent = before.iter().any(is_older);
+    if is_recent {
+        tracing::info!(
+            "checking that the nodes of the earlier release have stopped, for up to 20 s"
+        );
     }
+    while is_recent && Instant::now() < deadline {
+        tokio::time::sleep(POLL_EVERY).await;
+        let mut older = starts(connection).await?;
+        older.retain(is_older);
+        is_recent = !older.is_empty();
+        if let Some(running) = older.into_iter().find(|start| !before.contains(start)) {
+            return Ok(Some(client(running)));
+        }
+    }
+    Ok(None)
+}
+
+/// Returns the error for a schema that cannot be finished while this node of an earlier release runs.
+pub fn in_use_by(node: &DatabaseClient, named: &ErrorContext) -> StoreError {
+    let (place, name, knows) = (&named.place, &node.name, node.knows);
+    let advice = if knows < OLDEST {
+        Reason::TooOld.check()
+    } else if knows < STEPS.newest() {
+        "upgrade or stop it first"
+    } else {
+        Reason::Unfinished.check()
+    };
+    StoreError::Conflict(format!(
+        "{place} is in use by an older Meerkat on {name}, which supports schemas up to {knows}: {advice}"
+    ))
 }
 
 /// Returns whether all nodes have supported this release's schema for at least `time`.
@@ -180,7 +205,7 @@ pub async fn new_since(connection: &mut PgConnection) -> Result<Option<Millis>, 
          ))) * 1000)::bigint FROM meerkat_schema WHERE prepared >= $1";
     let since = sqlx::query_scalar(sql)
         .bind(STEPS.newest() as i32)
-        .bind(RELEASED as i32);
+        .bind(FIRST_RELEASE);
     let since: Option<i64> = since.fetch_optional(connection).await?;
     Ok(since.map(|since| since.max(0) as Millis))
 }

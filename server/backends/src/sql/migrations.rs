@@ -20,10 +20,6 @@
 
 use meerkat_storage::{SchemaStatus, StoreError};
 
-/// The newest schema version of the release that predates two-phase migrations. Versions up to this
-/// one are applied at once, by the first node to start.
-pub const RELEASED: u32 = 9;
-
 /// One schema migration.
 pub struct Migration {
     /// `00NN.sql`, applied when a node starts.
@@ -34,6 +30,24 @@ pub struct Migration {
 
 /// All migrations of a database, in order. A released migration is never changed.
 pub struct Migrations(pub &'static [Migration]);
+
+/// The scripts to run in one transaction, and the versions to record with them.
+pub struct Pending {
+    pub scripts: Vec<&'static str>,
+    pub version: u32,
+    pub prepared: u32,
+}
+
+impl Pending {
+    /// Logs the committed change from the schema `found`.
+    pub fn log(&self, found: SchemaStatus) {
+        let (from, version, prepared) = (found.version, self.version, self.prepared);
+        match from {
+            0 => tracing::info!(version, "initialised the database schema"),
+            _ => tracing::info!(from, version, prepared, "migrated the database schema"),
+        }
+    }
+}
 
 impl Migrations {
     /// Returns the version that the last migration produces.
@@ -52,16 +66,29 @@ impl Migrations {
         }
     }
 
-    /// Returns the two-phase migration of this version, if there is one.
-    pub fn get(&self, version: u32) -> Option<&'static Migration> {
-        let index = version.checked_sub(1).filter(|_| version > RELEASED)?;
-        self.0.get(index as usize)
-    }
-
-    /// Returns the migrations after `found`, up to [`RELEASED`], with their versions.
-    pub fn released_after(&self, found: u32) -> impl Iterator<Item = (u32, &'static str)> {
-        let scripts = self.0.iter().map(|step| step.adds);
-        (1..=RELEASED).zip(scripts).skip(found as usize)
+    /// Returns the steps that prepare all migrations and finish those up to `finish`, or `None` if
+    /// there are none. A new database is finished completely, because no older node uses it.
+    pub fn pending(&self, found: SchemaStatus, finish: u32) -> Option<Pending> {
+        let version = match found.version {
+            0 => self.newest(),
+            version => version.max(finish),
+        };
+        let prepared = found.prepared.max(self.newest());
+        let mut scripts = Vec::new();
+        for (number, step) in (1..).zip(self.0) {
+            if number > found.prepared {
+                scripts.push(step.adds);
+            }
+            if number > found.version && number <= version && !step.finish.is_empty() {
+                scripts.push(step.finish);
+            }
+        }
+        let pending = Pending {
+            scripts,
+            version,
+            prepared,
+        };
+        ((version, prepared) != (found.version, found.prepared)).then_some(pending)
     }
 
     /// Returns both phases of all migrations, for a new database, which no older node uses.
@@ -70,10 +97,10 @@ impl Migrations {
         scripts.filter(|sql| !sql.is_empty())
     }
 
-    /// Returns the script that creates the schema [`RELEASED`].
+    /// Returns the script that creates schema 9, that of the first release.
     #[cfg(all(test, feature = "sqlite"))]
     pub fn released(&self) -> String {
-        self.released_after(0).map(|(_, sql)| sql).collect()
+        self.0[..9].iter().map(|step| step.adds).collect()
     }
 }
 
@@ -110,6 +137,43 @@ mod tests {
             sum(&sqlite::STEPS),
             "5ea0ba0aed51b3d9ea640594e0692effb175c2a66d97c5562d0daced30ac2b4a"
         );
+    }
+
+    #[test]
+    fn migrations_after_the_oldest_supported_one_are_only_prepared() {
+        let steps = Migrations(&[
+            Migration {
+                adds: "a1",
+                finish: "f1",
+            },
+            Migration {
+                adds: "a2",
+                finish: "f2",
+            },
+            Migration {
+                adds: "a3",
+                finish: "f3",
+            },
+        ]);
+        let pending = |version, prepared, finish| {
+            let pending = steps.pending(steps.status(version, prepared), finish)?;
+            let scripts = pending.scripts.join(" ");
+            Some(format!(
+                "{scripts}: {}/{}",
+                pending.version, pending.prepared
+            ))
+        };
+        for (version, prepared, finish, expected) in [
+            (0, 0, 2, Some("a1 f1 a2 f2 a3 f3: 3/3")),
+            (1, 1, 2, Some("a2 f2 a3: 2/3")),
+            (1, 3, 2, Some("f2: 2/3")),
+            (2, 2, 2, Some("a3: 2/3")),
+            (2, 3, 2, None),
+            (2, 4, 3, Some("f3: 3/4")),
+            (4, 4, 3, None),
+        ] {
+            assert_eq!(pending(version, prepared, finish).as_deref(), expected);
+        }
     }
 
     #[test]

@@ -91,7 +91,12 @@ async fn open_target(options: Options) -> Result<ImportTarget, StoreError> {
     });
     let store = store.await?;
     let explain = Box::new(move |failure: Failure| named.failure(failure));
-    import::target(Arc::new(store), Box::new(connection), explain, border).await
+    Ok(import::target(
+        Arc::new(store),
+        Box::new(connection),
+        explain,
+        border,
+    ))
 }
 
 fn begin(

@@ -5,7 +5,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use meerkat_base::time::Millis;
-use meerkat_storage::schema::DatabaseClient;
+use meerkat_storage::schema::{DatabaseClient, OLDEST};
 use meerkat_storage::{Finish, SchemaStatus, StoreError, StoreFut, Upgrade};
 use xmpp_core::date::parse_utc;
 
@@ -13,7 +13,7 @@ use super::Sqlite;
 use super::apply::Change;
 use super::connection::Connection;
 use super::failure::{ErrorContext, SqliteError};
-use crate::sql::migrations::{Migration, Migrations, refuse_newer};
+use crate::sql::migrations::{Migration, Migrations, Pending, refuse_newer};
 
 /// The migrations. A released migration is never changed.
 pub static STEPS: Migrations =
@@ -31,17 +31,12 @@ pub fn schema() -> String {
          -- Generated from server/backends/src/sqlite/migrations. Do not edit.\n\nBEGIN;\n\n",
     );
     STEPS.all_sql().for_each(|part| sql.push_str(part));
-    sql.push_str(&format!("\n{}\nCOMMIT;\n", first_version()));
-    sql
-}
-
-/// Returns the statements that record the version of a new file, whose schema starts out finished.
-fn first_version() -> String {
     let newest = STEPS.newest();
-    format!(
-        "UPDATE meerkat_schema SET prepared = {newest}, knows = {newest};\n{};",
+    sql.push_str(&format!(
+        "\nUPDATE meerkat_schema SET prepared = {newest}, knows = {newest};\n{};\nCOMMIT;\n",
         marks(newest)
-    )
+    ));
+    sql
 }
 
 fn marks(version: u32) -> String {
@@ -62,7 +57,7 @@ pub fn read_status(connection: &Connection) -> Result<SchemaStatus, SqliteError>
     Ok(STEPS.status(version, prepared))
 }
 
-/// Creates the tables of a new file, or applies the additive part of each pending migration.
+/// Creates the tables of a new file, or prepares all migrations and finishes those up to [`OLDEST`].
 /// Rejects a schema that a newer Meerkat has finished.
 pub fn migrate(
     connection: &mut Connection,
@@ -72,26 +67,11 @@ pub fn migrate(
     let error = |error: SqliteError| named.error(&error);
     let found = read_status(connection).map_err(error)?;
     refuse_newer(found, &path.display().to_string())?;
-    let SchemaStatus {
-        version, newest, ..
-    } = found;
-    if version == 0 {
-        let whole: Vec<&str> = STEPS.all_sql().collect();
-        change(connection, &whole, first_version()).map_err(error)?;
-        tracing::info!(path = %path.display(), version = newest, "initialised the database schema");
-    }
-    for (version, sql) in STEPS.released_after(version).filter(|_| version > 0) {
-        change(connection, &[sql], marks(version)).map_err(error)?;
-        tracing::info!(path = %path.display(), version, "migrated the database schema");
-    }
-    let prepared = read_status(connection).map_err(error)?.prepared;
-    for version in prepared + 1..=newest {
-        let Some(step) = STEPS.get(version) else {
-            continue;
-        };
-        let note = format!("UPDATE meerkat_schema SET prepared = {version}, since = {NOW}");
-        change(connection, &[step.adds], note).map_err(error)?;
-        tracing::info!(path = %path.display(), version, "the database is prepared for this version's schema");
+    if let Some(pending) = STEPS.pending(found, OLDEST) {
+        let transaction = connection.begin().map_err(error)?;
+        apply(&transaction, &pending).map_err(error)?;
+        transaction.commit().map_err(error)?;
+        pending.log(found);
     }
     register(connection).map_err(error)
 }
@@ -100,13 +80,14 @@ pub fn migrate(
 const NOW: &str = "strftime('%Y-%m-%dT%H:%M:%fZ', 'now')";
 const HOUR_AGO: &str = "strftime('%Y-%m-%dT%H:%M:%fZ', 'now', '-1 hour')";
 
-/// Runs `parts` and then `note` in one transaction.
-fn change(connection: &mut Connection, parts: &[&str], note: String) -> Result<(), SqliteError> {
-    let transaction = connection.begin()?;
-    for sql in parts.iter().map(|sql| (*sql).to_owned()).chain([note]) {
-        transaction.script(&sql)?;
+fn apply(connection: &Connection, pending: &Pending) -> Result<(), SqliteError> {
+    for script in &pending.scripts {
+        connection.script(script)?;
     }
-    transaction.commit()
+    let (prepared, marks) = (pending.prepared, marks(pending.version));
+    connection.script(&format!(
+        "UPDATE meerkat_schema SET since = iif(prepared < {prepared}, {NOW}, since), prepared = {prepared}; {marks}"
+    ))
 }
 
 /// Records the newest schema that this release supports. Restarts the waiting period before the
@@ -114,20 +95,16 @@ fn change(connection: &mut Connection, parts: &[&str], note: String) -> Result<(
 /// for an hour.
 fn register(connection: &Connection) -> Result<(), SqliteError> {
     let sql = format!(
-        "UPDATE meerkat_schema SET knows = {newest}, probed = (SELECT probed FROM progress),
-             since = iif(knows >= {newest} AND probed IS (SELECT probed FROM progress)
-                 AND coalesce(probed, since) > {HOUR_AGO}, since, {NOW})",
+        "UPDATE meerkat_schema SET knows = {newest}, since = iif(knows >= {newest}
+             AND coalesce((SELECT probed FROM progress), since) > {HOUR_AGO}, since, {NOW})",
         newest = STEPS.newest()
     );
     connection.execute(&sql, &[]).map(drop)
 }
 
-/// Records a write probe, and that it came from a release that supports two-phase migrations.
+/// Records a write probe.
 pub fn probe(connection: &Connection) -> Result<(), SqliteError> {
-    let sql = format!(
-        "UPDATE progress SET probed = {NOW};
-         UPDATE meerkat_schema SET probed = (SELECT probed FROM progress)"
-    );
+    let sql = format!("UPDATE progress SET probed = {NOW}");
     connection.execute(&sql, &[]).map(drop)
 }
 
@@ -144,22 +121,16 @@ pub fn finish(connection: &mut Connection, when: Finish) -> Result<(), SqliteErr
     {
         return Ok(());
     }
-    for version in schema.version + 1..=schema.newest.min(schema.prepared) {
-        let Some(step) = STEPS.get(version) else {
-            continue;
-        };
-        let transaction = connection.savepoint()?;
-        let finished = transaction.script(step.finish);
-        if let Err(error) = finished.and_then(|()| transaction.script(&marks(version))) {
-            transaction.rollback()?;
-            return Err(error);
-        }
-        transaction.commit()?;
-        tracing::info!(
-            version,
-            "the schema is finished: older releases can no longer use the database"
-        );
+    let Some(pending) = STEPS.pending(schema, schema.newest) else {
+        return Ok(());
+    };
+    let transaction = connection.savepoint()?;
+    if let Err(error) = apply(&transaction, &pending) {
+        transaction.rollback()?;
+        return Err(error);
     }
+    transaction.commit()?;
+    pending.log(schema);
     Ok(())
 }
 

@@ -2,13 +2,14 @@
 
 use bytes::Bytes;
 use meerkat_base::path_status::may_exist;
-use meerkat_storage::{Finish, SchemaStatus, StoreError};
+use meerkat_storage::{Finish, NodeRow, NodeState, SchemaStatus, StoreError};
 use xmpp_core::BareJid;
 
 use super::connection::Connection;
 use super::counts::{self, Counts};
 use super::failure::{ErrorContext, SqliteError};
 use super::open::{self, Options};
+use super::replica::nodes::{NODES, node_rows};
 use super::threads::Threads;
 use super::{schema, wal};
 use crate::maintenance::status::DatabaseStatus;
@@ -155,8 +156,8 @@ pub async fn check(options: &Options) -> Result<Vec<String>, StoreError> {
     .await
 }
 
-/// Returns the names of the nodes of the file's cluster, if it belongs to one.
-pub async fn replica_names(options: &Options) -> Result<Vec<String>, StoreError> {
+/// Returns the nodes of the file's cluster, if it belongs to one.
+pub async fn replica_nodes(options: &Options) -> Result<Vec<NodeRow>, StoreError> {
     on_thread(options, |options, named| {
         let connection = read(options, named)?;
         let error = |error: SqliteError| named.error(&error);
@@ -164,12 +165,9 @@ pub async fn replica_names(options: &Options) -> Result<Vec<String>, StoreError>
         if state.map_err(error)?.is_none() {
             return Ok(Vec::new());
         }
-        connection
-            .all(
-                "SELECT name FROM replica_node WHERE state <> 'removed' ORDER BY id",
-                &[],
-            )
-            .map_err(error)
+        let mut nodes = node_rows(connection.all(NODES, &[]).map_err(error)?)?;
+        nodes.retain(|node| node.state != NodeState::Removed);
+        Ok(nodes)
     })
     .await
 }

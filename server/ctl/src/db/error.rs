@@ -31,7 +31,7 @@ pub enum DatabaseError {
     /// The directory with the cluster state could not be deleted.
     #[error("failed to delete {path}: {source}")]
     DeleteClusterState { path: PathBuf, source: io::Error },
-    /// The cluster settings in the configuration or the environment are invalid.
+    /// The cluster settings are invalid, or the other nodes run an unsupported release.
     #[error(transparent)]
     Plan(#[from] OpenError),
     /// The main store belongs to a single node.

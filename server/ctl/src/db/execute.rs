@@ -62,6 +62,16 @@ impl DatabaseCommand {
         socket: Option<&Path>,
     ) -> Result<Outcome, DatabaseError> {
         let backend = &*meerkat_backends::backend(config, data_dir);
+        if matches!(
+            self,
+            DatabaseCommand::Migrate { .. } | DatabaseCommand::Copy { .. }
+        ) {
+            let finishes = matches!(self, DatabaseCommand::Migrate { finish: true, .. });
+            match meerkat_membership::refuse_older_nodes(config, data_dir).await {
+                Err(error) if finishes && error.is_unfinished_upgrade() => {}
+                checked => checked?,
+            }
+        }
         Ok(match self {
             DatabaseCommand::Status(_) => status::show(backend, config).await?,
             DatabaseCommand::Migrate { finish, .. } => {

@@ -20,6 +20,7 @@ pub fn force_new_cluster(place: &ConfigArgs, force: bool) -> Result<String, Data
         return Err(DatabaseError::NotShared { node: plan.name });
     }
     block_on(async {
+        meerkat_membership::refuse_older_nodes(&config, &data_dir).await?;
         let store =
             meerkat_membership::open_store(&*backend, &plan, Arc::new(NoopObserver)).await?;
         let result = meerkat_membership::force_new_cluster(&plan, &data_dir, &*store, force).await;

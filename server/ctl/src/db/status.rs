@@ -24,9 +24,10 @@ pub async fn migrate(
     config: &Config,
     finish: bool,
 ) -> Result<Outcome, StoreError> {
-    backend.migrate().await?;
-    if finish && !backend.schema_status().await?.is_finished() {
+    if finish {
         backend.finish_upgrade().await?;
+    } else {
+        backend.migrate().await?;
     }
     show(backend, config).await
 }
@@ -36,8 +37,8 @@ pub async fn migrate(
 pub async fn check(backend: &dyn Backend, socket: Option<&Path>) -> Result<Outcome, StoreError> {
     let mut findings = backend.check().await?;
     let schema = backend.schema_status().await?;
-    let copies = match backend.replica_names().await {
-        Ok(nodes) => compare(nodes, socket),
+    let copies = match backend.replica_nodes().await {
+        Ok(nodes) => compare(nodes.into_iter().map(|node| node.name).collect(), socket),
         Err(error) => {
             findings.push(error.reason());
             None

@@ -45,7 +45,11 @@ impl<'a> ConfiguredStore<'a> {
 
 impl Destination for ConfiguredStore<'_> {
     fn open(&self) -> StoreFut<'_, ImportTarget> {
-        self.backend.open_for_import()
+        Box::pin(async {
+            let refused = meerkat_membership::refuse_older_nodes(self.config, self.data_dir).await;
+            refused.map_err(|error| StoreError::Conflict(error.to_string()))?;
+            self.backend.open_for_import().await
+        })
     }
 
     fn open_blobs(&self) -> Result<Arc<dyn BlobStore>, StoreError> {

@@ -212,7 +212,7 @@ impl MembershipService {
             self.invitation.send_replace(Some(greeting.clone()));
         }
         let unrelated = Standing {
-            has_quorum: Some(self.has_quorum()),
+            has_quorum: self.has_quorum(),
             ..Standing::default()
         };
         let Some(cluster) = self.store.cluster().await? else {

@@ -46,15 +46,12 @@ impl Response {
             .clone()
     }
 
-    /// An earlier release is assumed to have one if it runs Raft.
     pub fn has_quorum(&self) -> bool {
-        self.standing
-            .has_quorum
-            .unwrap_or(!self.standing.locations.is_empty())
+        self.standing.has_quorum
     }
 
     pub fn has_copy(&self) -> bool {
-        self.summary().is_some() || self.standing.has_quorum != Some(false)
+        self.summary().is_some() || self.has_quorum()
     }
 
     pub fn is_conflicting(&self) -> bool {

@@ -45,7 +45,6 @@ pub struct Applicant {
     /// The creation time of the cluster whose database the node has, if any.
     pub begun: Option<Millis>,
     /// The cluster identity and the id that the node's data directory had before, if any.
-    #[serde(default)]
     pub predecessor: Option<(String, u32)>,
 }
 
@@ -72,11 +71,8 @@ pub struct Greeting {
     /// A cluster keeps its creation time when it is re-created, unlike its identity.
     pub begun: Millis,
     /// The recorded Raft log position of each member, by id (`log_position.rs`).
-    #[serde(default)]
     pub log_positions: Vec<(u32, u64)>,
-    #[serde(default)]
     pub has_quorum: bool,
-    #[serde(default)]
     pub summary: Option<DataSummary>,
 }
 
@@ -95,12 +91,9 @@ pub struct Standing {
     /// The sender's recorded Raft log position (`log_position.rs`).
     pub log_position: Option<u64>,
     /// The receiver, and the members that it can reach.
-    #[serde(default)]
     pub locations: Vec<Location>,
-    /// Whether the receiver is up in a quorum. An earlier release does not say.
-    #[serde(default)]
-    pub has_quorum: Option<bool>,
-    #[serde(default)]
+    /// Whether the receiver is up in a quorum.
+    pub has_quorum: bool,
     pub summary: Option<DataSummary>,
 }
 

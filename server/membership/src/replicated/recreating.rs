@@ -7,7 +7,6 @@ use cluster::StoredLog;
 use meerkat_storage::replica::Replica;
 use meerkat_storage::{NodeRow, NodeState, Store};
 
-use super::greeting::Response;
 use super::local_state::keep_log;
 use super::summary::{DataSummary, Relation};
 use super::survey::Surveyor;
@@ -23,14 +22,7 @@ pub async fn request(surveyor: &Surveyor, force: bool) -> Result<String, ActionE
     let own = own.ok_or_else(|| ActionError::NoCopy(service.name.to_string()))?;
     let members = other_members(&*service.store, &own.name).await?;
     let (responses, _) = surveyor.greet_all(&members).await;
-    // An earlier release reports its quorum only to members, so other nodes must assume one.
-    let is_member = service.calls.node().is_some();
-    let is_known = |one: &&Response| one.standing.has_quorum.is_some() || !is_member;
-    if let Some(other) = responses
-        .iter()
-        .filter(is_known)
-        .find(|one| one.has_quorum())
-    {
+    if let Some(other) = responses.iter().find(|one| one.has_quorum()) {
         return Err(ActionError::OtherHasQuorum(other.name()));
     }
     let others = responses.into_iter().filter_map(|one| one.standing.summary);

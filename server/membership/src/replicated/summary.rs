@@ -32,7 +32,7 @@ pub enum Relation {
     /// Like `Successor`, but this node has accepted writes since then.
     ConflictingSuccessor,
     Predecessor,
-    /// The other node has no copy, or an earlier release is involved.
+    /// The other node has no copy, or the copies do not record which is the later one.
     Unknown,
 }
 

@@ -142,11 +142,7 @@ impl Surveyor {
         for _ in 0..QUORUM_POLLS {
             let (responses, _) =
                 greeting::greet(&self.service, &self.part.address, addresses).await;
-            if responses.is_empty()
-                || responses
-                    .iter()
-                    .any(|one| one.standing.has_quorum != Some(false))
-            {
+            if responses.is_empty() || responses.iter().any(Response::has_quorum) {
                 return true;
             }
             sleep(super::standby::SURVEY_INTERVAL).await;

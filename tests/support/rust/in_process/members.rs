@@ -48,7 +48,7 @@ pub fn parts(
         settings: Settings::default(),
         seed: u64::from(id.0),
         start,
-        table: Arc::new(SessionTable::seeded(1).reading(reads)),
+        table: Arc::new(SessionTable::seeded(1).supporting(reads..=reads)),
         events: on_server_runtime(receiver.clone()),
     }
 }

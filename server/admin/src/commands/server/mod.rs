@@ -54,10 +54,12 @@ pub enum ServerCommand {
     /// Print a link to the web console, with an admin token that is valid for eight hours
     Console {},
     /// Finish the database upgrade; earlier releases cannot use the database afterwards
+    #[command(hide = true)]
     FinishUpgrade {},
     /// Write pending in-memory changes to the SQLite database, for example before a disk snapshot
     Flush {},
     /// Compare the database copies of a cluster on SQLite; fails if any differs or cannot be compared
+    #[command(hide = true)]
     CompareCopies {},
     /// Stop gracefully, and start again in the same process with the current configuration
     Restart {},

@@ -27,7 +27,7 @@ const DAILY_BYTES: &str = "WITH recent AS MATERIALIZED (
     FROM recent, unnest(ARRAY['message', 'archive', 'message_text']) AS whole";
 
 /// Splits the partitions that begin within three days, and returns the names of the new ones. It is
-/// idempotent, so it needs no lease. It does nothing until schema 17 is finished.
+/// idempotent, so it needs no lease.
 pub async fn split_large_months(pool: &Pool) -> Result<Vec<String>, StoreError> {
     let daily: Option<(i64,)> = pool.one(&|| sqlx::query_as(DAILY_BYTES)).await?;
     let daily = daily.map_or(0, |row| row.0 as u64);

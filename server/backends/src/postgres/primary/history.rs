@@ -28,7 +28,7 @@ const INSPECT: &str = "SELECT accepted, generation, coalesce(instance = meerkat_
             WHERE NOT EXISTS (SELECT FROM committed AS c
                 WHERE c.boot = own.boot AND c.slot = own.slot AND c.number >= own.number)),
         current_setting('transaction_read_only')::boolean, (extract(epoch FROM clock_timestamp()) * 1000)::bigint,
-        pg_backend_pid()
+        pg_backend_pid(), (SELECT version FROM meerkat_schema WHERE one)
     FROM lineage WHERE one";
 
 /// A commit as the table `committed` records it.
@@ -68,6 +68,8 @@ pub struct Inspection {
     pub time: i64,
     /// The process id of the backend that answered.
     pub backend: i32,
+    /// The newest finished migration.
+    pub schema: i32,
 }
 
 impl LastCommits {
@@ -105,11 +107,12 @@ pub async fn inspect(
         .bind(slots)
         .bind(numbers)
         .bind(acknowledged);
-    let (accepted, generation, is_adopted, missing, is_read_only, time, backend): (
+    let (accepted, generation, is_adopted, missing, is_read_only, time, backend, schema): (
         i64,
         i64,
         _,
         Vec<bool>,
+        _,
         _,
         _,
         _,
@@ -126,6 +129,7 @@ pub async fn inspect(
         is_read_only,
         time,
         backend,
+        schema,
     })
 }
 

@@ -1,6 +1,7 @@
 //! Selects the target host from the monitors' observations (delivery: one-database).
 
 use meerkat_base::task::job;
+use meerkat_storage::schema::OLDEST;
 use meerkat_storage::{Lineage, Mismatch, StoreError};
 use tokio::time::Instant;
 
@@ -88,6 +89,10 @@ impl Primary {
         known: &Lineage,
     ) -> Result<(), Mismatch> {
         found.continues(known, self.was_last_target(host))?;
+        // A failover or a restore can undo the migration with which this node started.
+        if found.schema < OLDEST as i32 {
+            return Err(Mismatch::OldSchema);
+        }
         self.check_successor(&found.lineage, known)
     }
 

@@ -24,7 +24,7 @@ use meerkat_storage::import::{
     ImportedOwner, Importer,
 };
 use meerkat_storage::pubsub::NodeChange;
-use meerkat_storage::{AccountNumber, Finish, MessageId, RosterItem, Store, StoreError, StoreFut};
+use meerkat_storage::{AccountNumber, MessageId, RosterItem, Store, StoreError, StoreFut};
 use tokio::sync::Mutex;
 use tokio::time::timeout;
 
@@ -85,21 +85,19 @@ pub trait ImportConnection: SqlTransaction {
 }
 
 /// Combines an open store with the connection on which [`status::begin`] has run.
-pub async fn target(
+pub fn target(
     store: Arc<dyn Store>,
     connection: Box<dyn ImportConnection>,
     explain: Explain,
     border: ImportBorder,
-) -> Result<ImportTarget, StoreError> {
-    // Earlier releases would neither notice an unfinished import nor understand former ids.
-    store.finish_schema(Finish::Now).await?;
+) -> ImportTarget {
     let importer = Box::new(SqlImporter {
         store: store.clone(),
         connection: Mutex::new(Some(connection)),
         explain,
         border,
     });
-    Ok(ImportTarget { store, importer })
+    ImportTarget { store, importer }
 }
 
 struct SqlImporter {

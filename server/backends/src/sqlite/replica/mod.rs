@@ -10,7 +10,7 @@
 pub(super) mod changes;
 pub mod digest;
 pub mod entry;
-mod nodes;
+pub mod nodes;
 mod origin;
 pub(super) mod priority;
 pub(super) mod state;

@@ -12,6 +12,7 @@ use crate::sqlite::failure::SqliteError;
 
 /// The number of the most recent ids whose rows are kept after the removal of their nodes.
 const REMOVED_KEPT: i64 = 1_024;
+pub const NODES: &str = "SELECT id, name, address, state, changed FROM replica_node ORDER BY id";
 
 /// The node that creates a cluster, or re-creates it.
 pub struct FirstNode {
@@ -42,22 +43,25 @@ impl Sqlite {
         if self.replica.lock().is_none() {
             return Ok(Vec::new());
         }
-        let sql = "SELECT id, name, address, state, changed FROM replica_node ORDER BY id";
-        let rows: Vec<(u32, String, String, String, i64)> = self
-            .readers
-            .read(move |connection| connection.all(sql, &[]))
-            .await?;
-        let node = |(id, name, address, state, changed): (_, _, _, String, i64)| {
-            Ok(NodeRow {
-                id,
-                name,
-                address,
-                state: NodeState::from_name(&state)?,
-                changed: changed as u64,
-            })
-        };
-        rows.into_iter().map(node).collect()
+        let rows = self.readers.read(|connection| connection.all(NODES, &[]));
+        node_rows(rows.await?)
     }
+}
+
+/// Converts the result of [`NODES`].
+pub fn node_rows(
+    rows: Vec<(u32, String, String, String, i64)>,
+) -> Result<Vec<NodeRow>, StoreError> {
+    let node = |(id, name, address, state, changed): (_, _, _, String, i64)| {
+        Ok(NodeRow {
+            id,
+            name,
+            address,
+            state: NodeState::from_name(&state)?,
+            changed: changed as u64,
+        })
+    };
+    rows.into_iter().map(node).collect()
 }
 
 /// Allocates an id, and marks any earlier node with this name as removed.

@@ -106,7 +106,10 @@ async fn interrupted_upgrade_leaves_the_previous_schema() {
     );
     #[expect(clippy::disallowed_methods, reason = "tests the status")]
     let schema = place.open().await.schema().await.expect("reads");
-    assert_eq!((schema.version, schema.prepared), (9, schema.newest));
+    assert_eq!(
+        (schema.version, schema.prepared),
+        (meerkat_storage::schema::OLDEST, schema.newest)
+    );
 }
 
 #[tokio::test]
