@@ -9,7 +9,7 @@
 //!
 //! A cluster works in a version from [`OLDEST`] to [`READS`]. Its leader raises an earlier one before
 //! it does anything else (`member/upgrade.rs`), so earlier versions occur only in stored logs and
-//! snapshots, and in the election before that. `docs/development/formats.md` lists their contents.
+//! snapshots, and in the election before that. docs/development/formats.md lists their contents.
 //!
 //! A released version is frozen. For a new or changed command, request or peer message, start the
 //! next one in `READS`, and check `Cluster::version` or await `Cluster::until_version` before sending.
