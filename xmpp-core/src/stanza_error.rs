@@ -1,11 +1,14 @@
 //! Stanza errors (RFC 6120 section 8.3).
 
+use strum::{IntoStaticStr, VariantArray};
+
 use crate::jid::Jid;
 use crate::ns;
 use crate::xml::element::Element;
 
 /// The conditions of RFC 6120 section 8.3.3.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, IntoStaticStr, VariantArray)]
+#[strum(serialize_all = "kebab-case")]
 pub enum Condition {
     /// The stanza does not follow the schema or cannot be understood.
     BadRequest,
@@ -54,7 +57,8 @@ pub enum Condition {
 }
 
 /// The error type, which indicates how the sender should react (RFC 6120 section 8.3.2).
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
 pub enum ErrorType {
     /// Try again with credentials.
     Auth,
@@ -90,57 +94,11 @@ pub struct StanzaError {
 
 impl Condition {
     /// All conditions, in the RFC's order.
-    pub const ALL: [Condition; 22] = [
-        Condition::BadRequest,
-        Condition::Conflict,
-        Condition::FeatureNotImplemented,
-        Condition::Forbidden,
-        Condition::Gone,
-        Condition::InternalServerError,
-        Condition::ItemNotFound,
-        Condition::JidMalformed,
-        Condition::NotAcceptable,
-        Condition::NotAllowed,
-        Condition::NotAuthorized,
-        Condition::PolicyViolation,
-        Condition::RecipientUnavailable,
-        Condition::Redirect,
-        Condition::RegistrationRequired,
-        Condition::RemoteServerNotFound,
-        Condition::RemoteServerTimeout,
-        Condition::ResourceConstraint,
-        Condition::ServiceUnavailable,
-        Condition::SubscriptionRequired,
-        Condition::UndefinedCondition,
-        Condition::UnexpectedRequest,
-    ];
+    pub const ALL: [Condition; 22] = *Self::VARIANTS.as_array().unwrap();
 
     /// Returns the condition's element name.
     pub fn as_str(self) -> &'static str {
-        match self {
-            Condition::BadRequest => "bad-request",
-            Condition::Conflict => "conflict",
-            Condition::FeatureNotImplemented => "feature-not-implemented",
-            Condition::Forbidden => "forbidden",
-            Condition::Gone => "gone",
-            Condition::InternalServerError => "internal-server-error",
-            Condition::ItemNotFound => "item-not-found",
-            Condition::JidMalformed => "jid-malformed",
-            Condition::NotAcceptable => "not-acceptable",
-            Condition::NotAllowed => "not-allowed",
-            Condition::NotAuthorized => "not-authorized",
-            Condition::PolicyViolation => "policy-violation",
-            Condition::RecipientUnavailable => "recipient-unavailable",
-            Condition::Redirect => "redirect",
-            Condition::RegistrationRequired => "registration-required",
-            Condition::RemoteServerNotFound => "remote-server-not-found",
-            Condition::RemoteServerTimeout => "remote-server-timeout",
-            Condition::ResourceConstraint => "resource-constraint",
-            Condition::ServiceUnavailable => "service-unavailable",
-            Condition::SubscriptionRequired => "subscription-required",
-            Condition::UndefinedCondition => "undefined-condition",
-            Condition::UnexpectedRequest => "unexpected-request",
-        }
+        self.into()
     }
 
     /// Parses a condition's element name.
@@ -180,13 +138,7 @@ impl Condition {
 impl ErrorType {
     /// Returns the value of the `type` attribute.
     pub fn as_str(self) -> &'static str {
-        match self {
-            ErrorType::Auth => "auth",
-            ErrorType::Cancel => "cancel",
-            ErrorType::Continue => "continue",
-            ErrorType::Modify => "modify",
-            ErrorType::Wait => "wait",
-        }
+        self.into()
     }
 
     /// Parses the value of the `type` attribute.

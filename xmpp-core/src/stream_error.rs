@@ -3,11 +3,14 @@
 use std::borrow::Cow;
 use std::fmt;
 
+use strum::{IntoStaticStr, VariantArray};
+
 use crate::ns;
 use crate::xml::element::Element;
 
 /// The conditions of RFC 6120 section 4.9.3, and one older name.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, IntoStaticStr, VariantArray)]
+#[strum(serialize_all = "kebab-case")]
 pub enum StreamCondition {
     /// XML that cannot be processed, if no more specific condition applies.
     BadFormat,
@@ -65,64 +68,11 @@ pub enum StreamCondition {
 
 impl StreamCondition {
     /// All conditions of RFC 6120, in its order.
-    pub const ALL: [StreamCondition; 25] = [
-        StreamCondition::BadFormat,
-        StreamCondition::BadNamespacePrefix,
-        StreamCondition::Conflict,
-        StreamCondition::ConnectionTimeout,
-        StreamCondition::HostGone,
-        StreamCondition::HostUnknown,
-        StreamCondition::ImproperAddressing,
-        StreamCondition::InternalServerError,
-        StreamCondition::InvalidFrom,
-        StreamCondition::InvalidNamespace,
-        StreamCondition::InvalidXml,
-        StreamCondition::NotAuthorized,
-        StreamCondition::NotWellFormed,
-        StreamCondition::PolicyViolation,
-        StreamCondition::RemoteConnectionFailed,
-        StreamCondition::Reset,
-        StreamCondition::ResourceConstraint,
-        StreamCondition::RestrictedXml,
-        StreamCondition::SeeOtherHost,
-        StreamCondition::SystemShutdown,
-        StreamCondition::UndefinedCondition,
-        StreamCondition::UnsupportedEncoding,
-        StreamCondition::UnsupportedFeature,
-        StreamCondition::UnsupportedStanzaType,
-        StreamCondition::UnsupportedVersion,
-    ];
+    pub const ALL: [StreamCondition; 25] = *Self::VARIANTS.first_chunk().unwrap();
 
     /// Returns the condition's element name.
     pub fn as_str(self) -> &'static str {
-        match self {
-            StreamCondition::BadFormat => "bad-format",
-            StreamCondition::BadNamespacePrefix => "bad-namespace-prefix",
-            StreamCondition::Conflict => "conflict",
-            StreamCondition::ConnectionTimeout => "connection-timeout",
-            StreamCondition::HostGone => "host-gone",
-            StreamCondition::HostUnknown => "host-unknown",
-            StreamCondition::ImproperAddressing => "improper-addressing",
-            StreamCondition::InternalServerError => "internal-server-error",
-            StreamCondition::InvalidFrom => "invalid-from",
-            StreamCondition::InvalidNamespace => "invalid-namespace",
-            StreamCondition::InvalidXml => "invalid-xml",
-            StreamCondition::NotAuthorized => "not-authorized",
-            StreamCondition::NotWellFormed => "not-well-formed",
-            StreamCondition::PolicyViolation => "policy-violation",
-            StreamCondition::RemoteConnectionFailed => "remote-connection-failed",
-            StreamCondition::Reset => "reset",
-            StreamCondition::ResourceConstraint => "resource-constraint",
-            StreamCondition::RestrictedXml => "restricted-xml",
-            StreamCondition::SeeOtherHost => "see-other-host",
-            StreamCondition::SystemShutdown => "system-shutdown",
-            StreamCondition::UndefinedCondition => "undefined-condition",
-            StreamCondition::UnsupportedEncoding => "unsupported-encoding",
-            StreamCondition::UnsupportedFeature => "unsupported-feature",
-            StreamCondition::UnsupportedStanzaType => "unsupported-stanza-type",
-            StreamCondition::UnsupportedVersion => "unsupported-version",
-            StreamCondition::XmlNotWellFormed => "xml-not-well-formed",
-        }
+        self.into()
     }
 }
 

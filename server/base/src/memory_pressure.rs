@@ -5,6 +5,7 @@ use std::pin::pin;
 use std::sync::atomic::{AtomicBool, AtomicU8, Ordering};
 use std::time::Duration;
 
+use strum::{IntoStaticStr, VariantArray};
 use tokio::sync::Notify;
 use tokio::time::{sleep, timeout};
 
@@ -21,7 +22,8 @@ const MAX_THROTTLE: Duration = Duration::from_secs(2);
 pub const REFUSAL_GRACE: Duration = Duration::from_secs(3);
 
 /// The load that the server is shedding. Each stage includes the earlier ones.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr, VariantArray)]
+#[strum(serialize_all = "kebab-case")]
 pub enum OverloadStage {
     /// Nothing is shed.
     #[default]
@@ -38,23 +40,11 @@ pub enum OverloadStage {
 
 impl OverloadStage {
     /// All stages, in ascending order.
-    pub const ALL: [OverloadStage; 5] = [
-        OverloadStage::Normal,
-        OverloadStage::Caches,
-        OverloadStage::Hibernating,
-        OverloadStage::Logins,
-        OverloadStage::Critical,
-    ];
+    pub const ALL: [OverloadStage; 5] = *Self::VARIANTS.as_array().unwrap();
 
     /// Returns the stage's name in logs and in `meerkatctl status`.
     pub fn as_str(self) -> &'static str {
-        match self {
-            OverloadStage::Normal => "normal",
-            OverloadStage::Caches => "caches",
-            OverloadStage::Hibernating => "hibernating",
-            OverloadStage::Logins => "logins",
-            OverloadStage::Critical => "critical",
-        }
+        self.into()
     }
 }
 

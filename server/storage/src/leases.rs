@@ -10,14 +10,16 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
+use strum::{IntoStaticStr, VariantArray};
 use tokio::time::Instant;
 
 use crate::wrapper::store_trait;
 use crate::{StoreError, StoreFut};
 
 /// A background job that only one process runs at a time.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, IntoStaticStr, VariantArray)]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "kebab-case")]
 pub enum Job {
     /// Creates future partitions and drops expired ones.
     Partitions,
@@ -26,10 +28,13 @@ pub enum Job {
     /// Relays the outbox to the event stream.
     Outbox,
     /// Relays the second shard of the outbox, while the outbox has a backlog.
+    #[strum(serialize = "outbox-1")]
     OutboxShard1,
     /// Relays the third shard of the outbox.
+    #[strum(serialize = "outbox-2")]
     OutboxShard2,
     /// Relays the fourth shard of the outbox.
+    #[strum(serialize = "outbox-3")]
     OutboxShard3,
     /// Deletes expired uploads.
     Expiry,
@@ -41,17 +46,7 @@ pub enum Job {
 
 impl Job {
     /// All jobs.
-    pub const ALL: [Job; 9] = [
-        Job::Partitions,
-        Job::Retention,
-        Job::Outbox,
-        Job::OutboxShard1,
-        Job::OutboxShard2,
-        Job::OutboxShard3,
-        Job::Expiry,
-        Job::Cold,
-        Job::Certificates,
-    ];
+    pub const ALL: [Job; 9] = *Self::VARIANTS.as_array().unwrap();
 
     /// The jobs of the outbox's shards, in the order of their bits.
     pub const OUTBOX_SHARDS: [Job; 4] = [
@@ -63,17 +58,7 @@ impl Job {
 
     /// Returns the name that is stored in the database and shown to operators.
     pub fn name(self) -> &'static str {
-        match self {
-            Job::Partitions => "partitions",
-            Job::Retention => "retention",
-            Job::Outbox => "outbox",
-            Job::OutboxShard1 => "outbox-1",
-            Job::OutboxShard2 => "outbox-2",
-            Job::OutboxShard3 => "outbox-3",
-            Job::Expiry => "expiry",
-            Job::Cold => "cold",
-            Job::Certificates => "certificates",
-        }
+        self.into()
     }
 }
 

@@ -5,6 +5,7 @@
 
 use meerkat_base::time::Millis;
 use serde::{Deserialize, Serialize};
+use strum::{IntoStaticStr, VariantArray};
 
 use crate::wrapper::store_trait;
 use crate::{StoreError, StoreFut};
@@ -36,8 +37,9 @@ pub struct NodeRow {
 }
 
 /// The membership state of a node.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr, VariantArray)]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "kebab-case")]
 pub enum NodeState {
     /// The node has an id and may have requested to join.
     Joining,
@@ -49,15 +51,11 @@ pub enum NodeState {
 
 impl NodeState {
     /// All states.
-    pub const ALL: [NodeState; 3] = [NodeState::Joining, NodeState::Member, NodeState::Removed];
+    pub const ALL: [NodeState; 3] = *Self::VARIANTS.as_array().unwrap();
 
     /// Returns the name under which the state is stored.
     pub fn name(self) -> &'static str {
-        match self {
-            NodeState::Joining => "joining",
-            NodeState::Member => "member",
-            NodeState::Removed => "removed",
-        }
+        self.into()
     }
 
     /// Parses a stored name. Fails with `Corrupt` if it is unknown.

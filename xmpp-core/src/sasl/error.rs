@@ -1,7 +1,8 @@
 //! Authentication errors: the conditions sent to the client, and the more detailed internal causes.
 
 /// The conditions of RFC 6120 section 6.5.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, strum::IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
 pub enum SaslFailure {
     /// The client aborted the exchange.
     Aborted,
@@ -30,19 +31,7 @@ pub enum SaslFailure {
 impl SaslFailure {
     /// Returns the name of the element inside `<failure/>`.
     pub fn as_str(self) -> &'static str {
-        match self {
-            SaslFailure::Aborted => "aborted",
-            SaslFailure::AccountDisabled => "account-disabled",
-            SaslFailure::CredentialsExpired => "credentials-expired",
-            SaslFailure::EncryptionRequired => "encryption-required",
-            SaslFailure::IncorrectEncoding => "incorrect-encoding",
-            SaslFailure::InvalidAuthzid => "invalid-authzid",
-            SaslFailure::InvalidMechanism => "invalid-mechanism",
-            SaslFailure::MalformedRequest => "malformed-request",
-            SaslFailure::MechanismTooWeak => "mechanism-too-weak",
-            SaslFailure::NotAuthorized => "not-authorized",
-            SaslFailure::TemporaryAuthFailure => "temporary-auth-failure",
-        }
+        self.into()
     }
 }
 

@@ -15,13 +15,14 @@ use meerkat_storage::jobs::leased::LeasedWorker;
 use meerkat_storage::{
     AccountNumber, Capability, Job, StoreError, Write, WriteResult, idempotency, jobs,
 };
+use strum::VariantArray;
 use tokio::task::JoinHandle;
 use tokio::time::Instant;
 
 use super::Node;
 
 /// The steps of [`Job::Retention`], in order.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, VariantArray)]
 enum Step {
     Events,
     Rooms,
@@ -36,19 +37,6 @@ enum Step {
 }
 
 impl Step {
-    const ALL: [Step; 10] = [
-        Step::Events,
-        Step::Rooms,
-        Step::PubsubItems,
-        Step::Devices,
-        Step::SignIns,
-        Step::Invitations,
-        Step::DeletedNames,
-        Step::IdempotencyKeys,
-        Step::OfflineQueues,
-        Step::Archives,
-    ];
-
     /// Returns the name under which the job's cursor stores this step.
     fn name(self) -> &'static str {
         match self {
@@ -134,13 +122,13 @@ impl Node {
         now: Millis,
     ) -> Result<(), StoreError> {
         let resumed = turn.load_cursor().await?;
-        let first = Step::ALL
+        let first = Step::VARIANTS
             .iter()
             .position(|step| Some(step.name()) == resumed.as_deref())
             .unwrap_or(0);
         let mut outcome = Ok(());
         let mut last = Ok(());
-        for step in &Step::ALL[first..] {
+        for step in &Step::VARIANTS[first..] {
             outcome = outcome.and(last);
             let position = turn.position(step.name()).unwrap_or_default().to_owned();
             if !turn.advance(step.name(), &position).await? {
