@@ -5,6 +5,8 @@ use std::net::{IpAddr, Ipv6Addr};
 use std::ops::Deref;
 use std::str::FromStr;
 
+use ipnet::IpNet;
+
 use crate::LogLevel;
 
 /// A limit that can be disabled: a number, or the string `"none"`.
@@ -116,31 +118,12 @@ impl FromStr for Domain {
 
 /// An IP address, or a network such as `10.0.0.0/8`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Network {
-    address: IpAddr,
-    prefix_bits: u8,
-}
+pub struct Network(IpNet);
 
 impl Network {
     /// Whether the network contains this address. IPv4-mapped IPv6 addresses count as IPv4.
     pub fn contains(&self, address: IpAddr) -> bool {
-        match (self.address, address.to_canonical()) {
-            (IpAddr::V4(ours), IpAddr::V4(theirs)) => {
-                let shift = 32 - u32::from(self.prefix_bits);
-                (ours.to_bits() ^ theirs.to_bits())
-                    .checked_shr(shift)
-                    .unwrap_or(0)
-                    == 0
-            }
-            (IpAddr::V6(ours), IpAddr::V6(theirs)) => {
-                let shift = 128 - u32::from(self.prefix_bits);
-                (ours.to_bits() ^ theirs.to_bits())
-                    .checked_shr(shift)
-                    .unwrap_or(0)
-                    == 0
-            }
-            _ => false,
-        }
+        self.0.contains(&address.to_canonical())
     }
 }
 
@@ -148,29 +131,21 @@ impl FromStr for Network {
     type Err = ();
 
     fn from_str(text: &str) -> Result<Self, ()> {
-        let (address, prefix) = match text.split_once('/') {
-            Some((address, prefix)) => (address, Some(prefix)),
-            None => (text, None),
+        let Some((address, prefix)) = text.split_once('/') else {
+            return Ok(Network(text.parse::<IpAddr>().map_err(drop)?.into()));
         };
-        let address: IpAddr = address.parse().map_err(|_| ())?;
-        let widest = if address.is_ipv4() { 32 } else { 128 };
-        let prefix_bits = prefix.map_or(Ok(widest), |prefix| prefix.parse().map_err(|_| ()))?;
-        if prefix_bits > widest {
-            return Err(());
-        }
-        Ok(Network {
-            address,
-            prefix_bits,
-        })
+        // The library's own parser reads `010`, which others take for octal, as 10.
+        let network = IpNet::new(address.parse().map_err(drop)?, prefix.parse().map_err(drop)?);
+        network.map(Network).map_err(drop)
     }
 }
 
 impl fmt::Display for Network {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let alone = if self.address.is_ipv4() { 32 } else { 128 };
-        match self.prefix_bits {
-            bits if bits == alone => write!(f, "{}", self.address),
-            bits => write!(f, "{}/{bits}", self.address),
+        if self.0.prefix_len() == self.0.max_prefix_len() {
+            write!(f, "{}", self.0.addr())
+        } else {
+            write!(f, "{}", self.0)
         }
     }
 }

@@ -44,12 +44,7 @@ impl SharedCache {
         }
         let secret = shared_key::<32>(&**store, "cache.keys").await?;
         // Derive a key prefix, because servers with other databases may use the same Redis.
-        let name = Sha256::digest(secret);
-        let name: String = name
-            .iter()
-            .take(8)
-            .map(|byte| format!("{byte:02x}"))
-            .collect();
+        let name = hex::encode(&Sha256::digest(secret)[..8]);
         let cache = meerkat_backends::open_cache(config, &name, metrics.clone())?;
         Ok(cache.map(|cache| SharedCache { cache, secret }))
     }

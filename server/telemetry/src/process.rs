@@ -26,16 +26,8 @@ pub(crate) fn usage() -> Option<Usage> {
         resident_bytes: field(24)? * rustix::param::page_size() as u64,
         // Excludes the descriptor that reads the directory.
         open_files: (fs::read_dir("/proc/self/fd").ok()?.count() as u64).saturating_sub(1),
-        max_open_files: max_open_files(),
+        max_open_files: rustix::process::getrlimit(rustix::process::Resource::Nofile).current,
     })
-}
-
-fn max_open_files() -> Option<u64> {
-    let limits = fs::read_to_string("/proc/self/limits").ok()?;
-    let line = limits
-        .lines()
-        .find_map(|line| line.strip_prefix("Max open files"))?;
-    line.split_whitespace().next()?.parse().ok()
 }
 
 #[cfg(test)]

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use aws_sdk_s3::presigning::PresigningConfig;
 use aws_sdk_s3::types::MetadataDirective;
+use meerkat_base::percent;
 use meerkat_storage::*;
 use tokio::time::Instant;
 
@@ -34,7 +35,7 @@ impl S3 {
     /// Returns the URL of an object in a publicly readable bucket.
     fn public_url(&self, base: Option<&str>, name: &BlobName) -> Result<String, StoreError> {
         // The name's digits need no escaping, but the prefix may.
-        let key: Vec<String> = self.key(name).split('/').map(escaped).collect();
+        let key: Vec<String> = self.key(name).split('/').map(percent::encode).collect();
         let key = key.join("/");
         if let Some(base) = base {
             return Ok(format!("{base}/{key}"));
@@ -174,7 +175,7 @@ impl DirectUploads for S3 {
             let from: Vec<String> = self
                 .incoming(&arrival.file)
                 .split('/')
-                .map(escaped)
+                .map(percent::encode)
                 .collect();
             let copy = self.client.copy_object().bucket(bucket).key(self.key(blob));
             let copy = copy
@@ -204,18 +205,4 @@ impl DirectUploads for S3 {
             }
         })
     }
-}
-
-/// Percent-encodes all but the unreserved characters (RFC 3986 section 2.3).
-fn escaped(segment: &str) -> String {
-    let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-._~".contains(&byte);
-    let mut escaped = String::new();
-    for byte in segment.bytes() {
-        if is_plain(byte) {
-            escaped.push(byte.into())
-        } else {
-            escaped.push_str(&format!("%{}", hex::encode_upper([byte])))
-        }
-    }
-    escaped
 }

@@ -3,13 +3,10 @@
 use std::fmt;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
+use ipnet::IpNet;
+
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Network {
-    is_ipv6: bool,
-    /// The address, aligned to the left.
-    bits: u128,
-    prefix: u32,
-}
+pub struct Network(IpNet);
 
 pub fn is_loopback(address: &str) -> bool {
     address
@@ -24,7 +21,7 @@ pub fn intersect_networks(lists: &[Vec<&str>]) -> Vec<String> {
     let is_common = |network: &&Network| {
         lists
             .iter()
-            .all(|list| list.iter().any(|wide| wide.contains(**network)))
+            .all(|list| list.iter().any(|wide| wide.0.contains(&network.0)))
     };
     lists
         .iter()
@@ -35,91 +32,40 @@ pub fn intersect_networks(lists: &[Vec<&str>]) -> Vec<String> {
 }
 
 impl Network {
-    pub const ALL_IPV4: Network = Network {
-        is_ipv6: false,
-        bits: 0,
-        prefix: 0,
-    };
-    pub const ALL_IPV6: Network = Network {
-        is_ipv6: true,
-        ..Network::ALL_IPV4
-    };
+    pub const ALL_IPV4: Network = Network(IpNet::new_assert(IpAddr::V4(Ipv4Addr::UNSPECIFIED), 0));
+    pub const ALL_IPV6: Network = Network(IpNet::new_assert(IpAddr::V6(Ipv6Addr::UNSPECIFIED), 0));
 
     /// An IPv4-mapped network becomes an IPv4 one, as the server compares it.
     pub fn parse(text: &str) -> Option<Network> {
-        let (address, prefix) = text
-            .split_once('/')
-            .map_or((text, None), |(address, prefix)| (address, Some(prefix)));
-        let address: IpAddr = address.parse().ok()?;
-        let width: u32 = if address.is_ipv4() { 32 } else { 128 };
-        let host_bits = width.checked_sub(prefix.map_or(Ok(width), str::parse).ok()?)?;
-        let (is_ipv6, bits, prefix) = match address.to_canonical() {
-            IpAddr::V4(address) => (
-                false,
-                u128::from(address.to_bits()) << 96,
-                32_u32.checked_sub(host_bits)?,
-            ),
-            IpAddr::V6(address) => (true, address.to_bits(), 128 - host_bits),
+        let written = match text.split_once('/') {
+            Some((address, prefix)) => IpNet::new(address.parse().ok()?, prefix.parse().ok()?).ok()?,
+            None => IpNet::from(text.parse::<IpAddr>().ok()?),
         };
-        Some(Network {
-            is_ipv6,
-            bits: bits & mask(prefix),
-            prefix,
-        })
+        let host = IpNet::from(written.addr().to_canonical());
+        let host_bits = written.max_prefix_len() - written.prefix_len();
+        let network = IpNet::new(host.addr(), host.prefix_len().checked_sub(host_bits)?);
+        Some(Network(network.ok()?.trunc()))
     }
 
     pub fn is_all(self) -> bool {
-        self.prefix == 0
-    }
-
-    fn contains(self, other: Network) -> bool {
-        self.is_ipv6 == other.is_ipv6
-            && self.prefix <= other.prefix
-            && other.bits & mask(self.prefix) == self.bits
+        self.0.prefix_len() == 0
     }
 
     /// Returns the parts of this network that are in none of `others`.
     pub fn without(self, others: &[Network]) -> Vec<Network> {
-        let inside: Vec<Network> = others
-            .iter()
-            .copied()
-            .filter(|other| self.contains(*other))
-            .collect();
-        if others.iter().any(|other| other.contains(self)) {
+        let inside = Vec::from_iter(others.iter().copied().filter(|it| self.0.contains(&it.0)));
+        if others.iter().any(|other| other.0.contains(&self.0)) {
             return Vec::new();
         } else if inside.is_empty() {
             return vec![self];
         }
-        let prefix = self.prefix + 1;
-        let halves = [self.bits, self.bits | 1 << (128 - prefix)];
-        halves
-            .map(|bits| {
-                Network {
-                    bits,
-                    prefix,
-                    ..self
-                }
-                .without(&inside)
-            })
-            .concat()
+        let halves = self.0.subnets(self.0.prefix_len() + 1).into_iter().flatten();
+        halves.flat_map(|half| Network(half).without(&inside)).collect()
     }
-}
-
-fn mask(prefix: u32) -> u128 {
-    !u128::MAX.checked_shr(prefix).unwrap_or(0)
 }
 
 impl fmt::Display for Network {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if self.is_ipv6 {
-            write!(f, "{}/{}", Ipv6Addr::from_bits(self.bits), self.prefix)
-        } else {
-            write!(
-                f,
-                "{}/{}",
-                Ipv4Addr::from_bits((self.bits >> 96) as u32),
-                self.prefix
-            )
-        }
+        write!(f, "{}", self.0)
     }
 }

@@ -19,6 +19,7 @@ use meerkat_base::finding::{Finding, Level};
 use meerkat_config::{Config, Environment};
 use meerkat_net::tls::TrustStore;
 use meerkat_node::Listening;
+use rustix::io::Errno;
 
 use super::Subject;
 use names::Names;
@@ -181,7 +182,7 @@ fn errors<T>(attempts: &[(SocketAddr, io::Result<T>)]) -> Vec<(SocketAddr, &io::
         matches!(
             error.kind(),
             io::ErrorKind::NetworkUnreachable | io::ErrorKind::AddrNotAvailable
-        ) || error.raw_os_error() == Some(libc::EAFNOSUPPORT)
+        ) || Errno::from_io_error(error) == Some(Errno::AFNOSUPPORT)
     };
     let failed = attempts
         .iter()

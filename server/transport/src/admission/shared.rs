@@ -104,11 +104,6 @@ impl SharedLoginCounters {
     }
 
     fn hash(&self, bytes: &[u8]) -> String {
-        hmac::sign(&self.key, bytes)
-            .as_ref()
-            .iter()
-            .take(16)
-            .map(|byte| format!("{byte:02x}"))
-            .collect()
+        hex::encode(&hmac::sign(&self.key, bytes).as_ref()[..16])
     }
 }

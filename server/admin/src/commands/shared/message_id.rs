@@ -6,15 +6,8 @@ use meerkat_base::time::Millis;
 use crate::Admin;
 
 pub(crate) fn generate(admin: &Admin) -> String {
-    let (now, random) = (admin.node.router.now(), rand::random::<u128>());
-    format!(
-        "{:08x}-{:04x}-7{:03x}-{:04x}-{:012x}",
-        now >> 16,
-        now & 0xffff,
-        random & 0xfff,
-        0x8000 | (random >> 12) & 0x3fff,
-        random >> 80,
-    )
+    let id = uuid::Builder::from_unix_timestamp_millis(admin.node.router.now(), &rand::random());
+    id.into_uuid().to_string()
 }
 
 /// Returns the time at which an ID of this form was generated.

@@ -280,11 +280,7 @@ impl SharedAccounts {
 
     fn key(&self, jid: &BareJid) -> String {
         let tag = hmac::sign(&self.key, jid.as_str().as_bytes());
-        tag.as_ref()
-            .iter()
-            .take(16)
-            .map(|byte| format!("{byte:02x}"))
-            .collect()
+        hex::encode(&tag.as_ref()[..16])
     }
 }
 

@@ -182,10 +182,10 @@ impl RowSum {
 /// the tables are `STRICT`.
 fn hash_row(row: &Row<'_>) -> Result<(u128, usize), SqliteError> {
     let (mut hash, mut bytes) = (Sha256::new(), 0);
-    let mut digits = itoa::Buffer::new();
+    let mut digits = core::fmt::NumBuffer::new();
     for column in 0..row.as_ref().column_count() {
         let value = match row.get_ref(column)? {
-            ValueRef::Integer(number) => Some(digits.format(number).as_bytes()),
+            ValueRef::Integer(number) => Some(number.format_into(&mut digits).as_bytes()),
             other => other.as_bytes_or_null().map_err(SqliteError::decode)?,
         };
         let length = value.map_or(u64::MAX, |value| value.len() as u64);
