@@ -47,12 +47,28 @@ impl From<Malformed> for std::io::Error {
 }
 
 /// Appends an unsigned LEB128 number.
+#[inline]
 pub fn put_number(out: &mut Vec<u8>, mut number: u64) {
     while number >= 0x80 {
         out.push(number as u8 | 0x80);
         number >>= 7;
     }
     out.push(number as u8);
+}
+
+/// Decodes an unsigned LEB128 number, and advances `bytes`. Returns `None` if it is truncated or
+/// exceeds 64 bits.
+#[inline]
+pub fn take_number(bytes: &mut &[u8]) -> Option<u64> {
+    let mut number = 0;
+    for shift in (0..64).step_by(7) {
+        let byte = *bytes.split_off_first()?;
+        number |= u64::from(byte & 0x7f) << shift;
+        if byte < 0x80 {
+            return (shift < 63 || byte <= 1).then_some(number);
+        }
+    }
+    None
 }
 
 /// Appends bytes, prefixed with their LEB128 length.
@@ -119,19 +135,10 @@ impl Reader {
 
     /// Reads an unsigned LEB128 number. Fails if it exceeds 64 bits.
     pub fn number(&mut self) -> Result<u64, Malformed> {
-        let mut number = 0u64;
-        for shift in (0..64).step_by(7) {
-            let byte = self.byte()?;
-            let bits = u64::from(byte & 0x7f);
-            if shift == 63 && bits > 1 {
-                return Err(Malformed);
-            }
-            number |= bits << shift;
-            if byte & 0x80 == 0 {
-                return Ok(number);
-            }
-        }
-        Err(Malformed)
+        let mut rest = self.rest();
+        let number = take_number(&mut rest).ok_or(Malformed)?;
+        self.at = self.bytes.len() - rest.len();
+        Ok(number)
     }
 
     /// Reads an unsigned LEB128 number. Fails if it exceeds 32 bits.

@@ -12,6 +12,7 @@ use axum::Router;
 use axum::http::header::{CONTENT_SECURITY_POLICY, CONTENT_TYPE, REFERRER_POLICY};
 use axum::response::{IntoResponse, Redirect, Response};
 use axum::routing::get;
+use meerkat_base::media_type;
 
 use super::AdminSite;
 
@@ -112,10 +113,7 @@ pub(super) fn routes() -> Router<Arc<AdminSite>> {
 pub(super) fn respond(name: &str, content: &'static str) -> Response {
     let content_type = match name.rsplit('.').next() {
         Some("html") => "text/html; charset=utf-8",
-        Some("css") => "text/css; charset=utf-8",
-        Some("json") => "application/json",
-        Some("svg") => "image/svg+xml",
-        _ => "text/javascript; charset=utf-8",
+        _ => media_type::of_asset(name),
     };
     let headers = [
         (CONTENT_TYPE, content_type),

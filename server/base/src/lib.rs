@@ -12,6 +12,7 @@ pub mod expiry;
 pub mod finding;
 pub mod future;
 pub mod key_file;
+pub mod media_type;
 pub mod memory_pressure;
 pub mod path_status;
 pub mod percent;
@@ -19,6 +20,7 @@ pub mod random;
 pub mod rate_limit;
 pub mod refresh;
 pub mod size;
+pub mod size_limited_lru;
 pub mod string_enum;
 pub mod task;
 #[doc(hidden)]

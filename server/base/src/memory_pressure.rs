@@ -22,7 +22,9 @@ const MAX_THROTTLE: Duration = Duration::from_secs(2);
 pub const REFUSAL_GRACE: Duration = Duration::from_secs(3);
 
 /// The load that the server is shedding. Each stage includes the earlier ones.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr, VariantArray)]
+#[derive(
+    Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr, VariantArray,
+)]
 #[strum(serialize_all = "kebab-case")]
 pub enum OverloadStage {
     /// Nothing is shed.

@@ -135,7 +135,10 @@ impl FromStr for Network {
             return Ok(Network(text.parse::<IpAddr>().map_err(drop)?.into()));
         };
         // The library's own parser reads `010`, which others take for octal, as 10.
-        let network = IpNet::new(address.parse().map_err(drop)?, prefix.parse().map_err(drop)?);
+        let network = IpNet::new(
+            address.parse().map_err(drop)?,
+            prefix.parse().map_err(drop)?,
+        );
         network.map(Network).map_err(drop)
     }
 }

@@ -25,7 +25,6 @@ pub mod qr_code;
 pub mod reports;
 mod sealed;
 pub mod self_service;
-pub mod size_limited_lru;
 pub mod spam;
 pub mod turn;
 pub mod uploads;

@@ -30,7 +30,6 @@ pub mod invites;
 mod items;
 pub mod jobs;
 pub mod leases;
-pub mod leb128;
 pub mod memory;
 pub mod nodes;
 mod observer;

@@ -2,11 +2,11 @@
 
 use axum::body::Body;
 use axum::http::Uri;
-use meerkat_base::percent;
 use serde_json::{Map, Value};
 
 use super::error::RequestError;
 use crate::body::{self, BodyError};
+use crate::foreign;
 
 /// The parameters of a GraphQL request.
 pub struct Parameters {
@@ -17,19 +17,10 @@ pub struct Parameters {
 
 impl Parameters {
     pub fn from_url(url: &Uri) -> Result<Parameters, RequestError> {
-        let decode = |text: &str| {
-            percent::decode(&text.replace('+', " ")).ok_or(RequestError::InvalidQueryString)
-        };
-        let mut parameters = Map::new();
-        let pairs = url.query().unwrap_or_default().split('&');
-        for pair in pairs.filter(|pair| !pair.is_empty()) {
-            let (name, value) = pair.split_once('=').unwrap_or((pair, ""));
-            if name.is_empty() {
-                return Err(RequestError::InvalidQueryString);
-            }
-            parameters.insert(decode(name)?, decode(value)?.into());
+        match foreign::query_parameters(url) {
+            Ok(parameters) if !parameters.contains_key("") => Parameters::new(parameters),
+            _ => Err(RequestError::InvalidQueryString),
         }
-        Parameters::new(parameters)
     }
 
     pub async fn from_body(body: Body) -> Result<Parameters, RequestError> {

@@ -9,7 +9,7 @@
 //! dead     for each range   first - end of the previous range, length
 //! ```
 
-use meerkat_storage::leb128::{read_number, write_number};
+use cluster::wire::{put_number, take_number};
 use meerkat_storage::{AccountNumber, MessageId, Owner, RemoteJidHash, Role};
 use smallvec::SmallVec;
 
@@ -27,7 +27,7 @@ pub fn pack_owners(owners: &[Owner], out: &mut Vec<u8>) {
         let role = owner.role;
         let bits =
             u64::from(role.waits) | u64::from(role.archived) << 1 | u64::from(role.sent) << 2;
-        write_number(owner.account.0 << 3 | bits, out);
+        put_number(out, owner.account.0 << 3 | bits);
         if role.archived {
             out.extend_from_slice(&owner.peer.0.to_be_bytes());
         }
@@ -55,7 +55,7 @@ fn split_owners(mut bytes: &[u8]) -> Option<(Owners, &[u8])> {
         if *first == NOTE_MARK {
             return Some((owners, rest));
         }
-        let number = read_number(&mut bytes)?;
+        let number = take_number(&mut bytes)?;
         let role = Role {
             waits: number & 1 != 0,
             archived: number & 2 != 0,
@@ -78,8 +78,8 @@ fn split_owners(mut bytes: &[u8]) -> Option<(Owners, &[u8])> {
 pub fn pack_pairs(pairs: &[Pair]) -> Vec<u8> {
     let mut out = Vec::with_capacity(pairs.len() * 8);
     for (owner, id) in pairs {
-        write_number(owner.0, &mut out);
-        write_number(id.0, &mut out);
+        put_number(&mut out, owner.0);
+        put_number(&mut out, id.0);
     }
     out
 }
@@ -88,8 +88,8 @@ pub fn unpack_pairs(mut bytes: &[u8]) -> Option<Vec<Pair>> {
     let mut pairs = Vec::new();
     while !bytes.is_empty() {
         pairs.push((
-            AccountNumber(read_number(&mut bytes)?),
-            MessageId(read_number(&mut bytes)?),
+            AccountNumber(take_number(&mut bytes)?),
+            MessageId(take_number(&mut bytes)?),
         ));
     }
     Some(pairs)
@@ -113,8 +113,8 @@ pub fn pack_ranges(ranges: &[Range]) -> Vec<u8> {
     let mut out = Vec::new();
     let mut end = 0;
     for (first, last) in ranges {
-        write_number(first.saturating_sub(end), &mut out);
-        write_number(last.saturating_sub(*first), &mut out);
+        put_number(&mut out, first.saturating_sub(end));
+        put_number(&mut out, last.saturating_sub(*first));
         end = *last;
     }
     out
@@ -124,8 +124,8 @@ pub fn unpack_ranges(mut bytes: &[u8]) -> Option<Vec<Range>> {
     let mut ranges = Vec::new();
     let mut end = 0u64;
     while !bytes.is_empty() {
-        let first = end.checked_add(read_number(&mut bytes)?)?;
-        end = first.checked_add(read_number(&mut bytes)?)?;
+        let first = end.checked_add(take_number(&mut bytes)?)?;
+        end = first.checked_add(take_number(&mut bytes)?)?;
         ranges.push((first, end));
     }
     Some(ranges)

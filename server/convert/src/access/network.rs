@@ -38,7 +38,9 @@ impl Network {
     /// An IPv4-mapped network becomes an IPv4 one, as the server compares it.
     pub fn parse(text: &str) -> Option<Network> {
         let written = match text.split_once('/') {
-            Some((address, prefix)) => IpNet::new(address.parse().ok()?, prefix.parse().ok()?).ok()?,
+            Some((address, prefix)) => {
+                IpNet::new(address.parse().ok()?, prefix.parse().ok()?).ok()?
+            }
             None => IpNet::from(text.parse::<IpAddr>().ok()?),
         };
         let host = IpNet::from(written.addr().to_canonical());
@@ -59,8 +61,14 @@ impl Network {
         } else if inside.is_empty() {
             return vec![self];
         }
-        let halves = self.0.subnets(self.0.prefix_len() + 1).into_iter().flatten();
-        halves.flat_map(|half| Network(half).without(&inside)).collect()
+        let halves = self
+            .0
+            .subnets(self.0.prefix_len() + 1)
+            .into_iter()
+            .flatten();
+        halves
+            .flat_map(|half| Network(half).without(&inside))
+            .collect()
     }
 }
 

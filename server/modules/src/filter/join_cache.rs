@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use meerkat_services::size_limited_lru::SizeLimitedLru;
+use meerkat_base::size_limited_lru::SizeLimitedLru;
 use parking_lot::Mutex;
 use sha2::{Digest, Sha256};
 use tokio::time::Instant;

@@ -10,13 +10,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use cluster::SessionId;
+use meerkat_base::size_limited_lru::SizeLimitedLru;
 use meerkat_base::time::Millis;
 use meerkat_router::hooks::{MaybeReady, RoutedStanza, Verdict};
 use meerkat_router::removal::tombstone::without_content;
 use meerkat_router::session::Session;
 use meerkat_router::{RETRY_MAX_AGE, Router, retry_fingerprint};
 use meerkat_services::conversation::reference::is_tombstone;
-use meerkat_services::size_limited_lru::SizeLimitedLru;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{AccountNumber, MessageId, StoreError, StoredMessage, request_time};
 use parking_lot::Mutex;

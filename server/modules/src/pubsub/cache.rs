@@ -7,9 +7,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ahash::HashMap;
+use meerkat_base::size_limited_lru::SizeLimitedLru;
 use meerkat_router::Router;
 use meerkat_router::account_cache::AccountStamp;
-use meerkat_services::size_limited_lru::SizeLimitedLru;
 use meerkat_storage::StoreError;
 use meerkat_storage::pubsub::{PubsubItem, SMALL_ITEM_BYTES};
 use parking_lot::Mutex;

@@ -2,7 +2,7 @@
 //! have to read the position that it replaces.
 
 use cluster::SessionId;
-use meerkat_services::size_limited_lru::SizeLimitedLru;
+use meerkat_base::size_limited_lru::SizeLimitedLru;
 use meerkat_storage::{AccountNumber, MessageId};
 use parking_lot::Mutex;
 use xmpp_core::{BareJid, Element, ns};

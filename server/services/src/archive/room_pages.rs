@@ -6,6 +6,7 @@
 use std::sync::{Arc, OnceLock};
 
 use bytes::Bytes;
+use meerkat_base::size_limited_lru::SizeLimitedLru;
 use meerkat_base::time::Millis;
 use meerkat_router::Router;
 use meerkat_storage::archive::NewestPage;
@@ -16,7 +17,6 @@ use tokio::time::Instant;
 use xmpp_core::{Stanza, StreamError};
 
 use super::position::COUNT_LIMIT;
-use crate::size_limited_lru::SizeLimitedLru;
 
 const TOTAL_BYTES: usize = 64 << 20;
 const PAGE_BYTES: usize = 512 << 10;

@@ -8,6 +8,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use ahash::{HashMap, RandomState};
+use meerkat_base::size_limited_lru::SizeLimitedLru;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
 use meerkat_storage::{AccountNumber, MessageId, RemoteJidHash, StoredMessage};
 use parking_lot::Mutex;
@@ -15,7 +16,6 @@ use parking_lot::Mutex;
 use super::entry::{Entry, EntryKind};
 use super::reference::Reference;
 use super::source::{MessageSource, ScanBudget, ScanError, may_contain};
-use crate::size_limited_lru::SizeLimitedLru;
 
 /// The memory for all indexes of a node.
 const CACHE_BYTES: usize = 64 << 20;

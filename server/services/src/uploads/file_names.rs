@@ -36,30 +36,6 @@ pub fn is_media_type(text: &str) -> bool {
         && kinds.is_some_and(|(one, two)| is_token(one) && is_token(two))
 }
 
-/// Returns the media type of the formats that chat apps commonly share.
-pub fn media_type_by_extension(name: &str) -> Option<&'static str> {
-    let (_, extension) = name.rsplit_once('.')?;
-    Some(match extension.to_ascii_lowercase().as_str() {
-        "avif" => "image/avif",
-        "gif" => "image/gif",
-        "heic" => "image/heic",
-        "jpeg" | "jpg" => "image/jpeg",
-        "png" => "image/png",
-        "webp" => "image/webp",
-        "m4a" => "audio/mp4",
-        "mp3" => "audio/mpeg",
-        "oga" | "ogg" | "opus" => "audio/ogg",
-        "wav" => "audio/wav",
-        "mov" => "video/quicktime",
-        "mp4" => "video/mp4",
-        "webm" => "video/webm",
-        "pdf" => "application/pdf",
-        "zip" => "application/zip",
-        "txt" => "text/plain",
-        _ => return None,
-    })
-}
-
 /// Returns a media type without its parameters, in lower case.
 pub fn essence(text: &str) -> String {
     essence_of(text).to_ascii_lowercase()

@@ -6,6 +6,7 @@ use std::path::Path;
 
 use bytes::BytesMut;
 use futures_util::stream;
+use meerkat_base::media_type;
 use meerkat_base::percent;
 use meerkat_base::time::{DAY, Millis};
 use meerkat_storage::{
@@ -16,7 +17,7 @@ use sha2::{Digest, Sha256};
 use tokio::fs::File;
 use tokio::io::AsyncReadExt;
 
-use super::file_names::{is_file_name, is_media_type, media_type_by_extension};
+use super::file_names::{is_file_name, is_media_type};
 use super::{Uploads, blob_headers};
 
 const READ_BYTES: usize = 256 << 10;
@@ -126,7 +127,7 @@ impl Uploads {
 impl FormerFile<'_> {
     fn record(&self, name: &BlobName, size: u64) -> UploadedFile {
         let declared_type = self.media_type.filter(|text| is_media_type(text));
-        let media_type = declared_type.or(media_type_by_extension(self.url_path));
+        let media_type = declared_type.or(media_type::of_shared_file(self.url_path));
         UploadedFile {
             name: name.to_string(),
             owner: Some(self.owner),

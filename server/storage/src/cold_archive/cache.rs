@@ -2,10 +2,12 @@
 
 use std::sync::Arc;
 
-use lru::LruCache;
+use meerkat_base::size_limited_lru::SizeLimitedLru;
 use parking_lot::Mutex;
 
 use super::format::{Entry, Index};
+
+const MAX_BYTES: usize = 16 << 20;
 
 /// A file's index, or one of its blocks.
 #[derive(Debug, Clone)]
@@ -18,69 +20,25 @@ pub enum CachedPart {
 type Key = (Arc<str>, Option<usize>);
 
 /// The block cache. It uses a synchronous mutex because no critical section blocks or awaits.
-pub struct BlockCache {
-    parts: Mutex<Parts>,
-    max_bytes: usize,
-}
-
-struct Parts {
-    by_key: LruCache<Key, (CachedPart, usize)>,
-    bytes: usize,
-}
+#[derive(Default)]
+pub struct BlockCache(Mutex<SizeLimitedLru<Key, CachedPart, MAX_BYTES>>);
 
 impl BlockCache {
-    pub fn new(most_bytes: usize) -> BlockCache {
-        BlockCache {
-            parts: Mutex::new(Parts {
-                by_key: LruCache::unbounded(),
-                bytes: 0,
-            }),
-            max_bytes: most_bytes,
-        }
-    }
-
     pub fn find(&self, place: &str, number: Option<usize>) -> Option<CachedPart> {
-        self.parts
-            .lock()
-            .by_key
-            .get(&(place.into(), number))
-            .map(|(part, _)| part.clone())
+        self.0.lock().get(&(place.into(), number))
     }
 
     /// Inserts a part whose approximate size in memory is `bytes`.
     pub fn put(&self, place: &str, number: Option<usize>, part: CachedPart, bytes: usize) {
-        let mut parts = self.parts.lock();
-        if let Some((_, old)) = parts.by_key.put((place.into(), number), (part, bytes)) {
-            parts.bytes -= old;
-        }
-        parts.bytes += bytes;
-        while parts.bytes > self.max_bytes {
-            let Some((_, (_, bytes))) = parts.by_key.pop_lru() else {
-                break;
-            };
-            parts.bytes -= bytes;
-        }
+        self.0.lock().put((place.into(), number), part, bytes);
     }
 
     pub fn clear(&self) {
-        let mut parts = self.parts.lock();
-        parts.by_key.clear();
-        parts.bytes = 0;
+        self.0.lock().retain(|_| false);
     }
 
     /// Evicts all parts of a deleted file.
     pub fn evict(&self, place: &str) {
-        let mut parts = self.parts.lock();
-        let keys: Vec<Key> = parts
-            .by_key
-            .iter()
-            .map(|(key, _)| key.clone())
-            .filter(|key| &*key.0 == place)
-            .collect();
-        for key in keys {
-            if let Some((_, bytes)) = parts.by_key.pop(&key) {
-                parts.bytes -= bytes;
-            }
-        }
+        self.0.lock().retain(|key| &*key.0 != place);
     }
 }

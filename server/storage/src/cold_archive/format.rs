@@ -16,10 +16,10 @@
 use std::collections::BTreeSet;
 
 use bytes::Bytes;
+use cluster::wire::{put_number, take_number};
 use meerkat_base::time::Millis;
 use sha2::{Digest, Sha256};
 
-use crate::leb128::{read_number, write_number};
 use crate::refusal::MESSAGE_BYTES;
 use crate::{AccountNumber, ColdPart, MessageId, RemoteJidHash};
 
@@ -294,10 +294,10 @@ struct BlockBuilder {
 impl BlockBuilder {
     fn push(&mut self, entry: &Entry) {
         for number in [entry.owner.0, entry.id.0, entry.time, u64::from(entry.sent)] {
-            write_number(number, &mut self.bytes);
+            put_number(&mut self.bytes, number);
         }
         self.bytes.extend_from_slice(&entry.peer.0.to_be_bytes());
-        write_number(entry.stanza.len() as u64, &mut self.bytes);
+        put_number(&mut self.bytes, entry.stanza.len() as u64);
         self.bytes.extend_from_slice(&entry.stanza);
         self.first.get_or_insert(entry.key());
         self.entries += 1;
@@ -340,7 +340,7 @@ fn peer_tag(peer: RemoteJidHash) -> u16 {
 fn write_index(index: &Index) -> Vec<u8> {
     let mut bytes = Vec::new();
     for number in [index.messages, index.entries, index.blocks.len() as u64] {
-        write_number(number, &mut bytes);
+        put_number(&mut bytes, number);
     }
     for block in &index.blocks {
         let (owner, id) = block.first;
@@ -355,9 +355,9 @@ fn write_index(index: &Index) -> Vec<u8> {
         .into_iter()
         .chain(times)
         {
-            write_number(number, &mut bytes);
+            put_number(&mut bytes, number);
         }
-        write_number(block.peers.len() as u64, &mut bytes);
+        put_number(&mut bytes, block.peers.len() as u64);
         block
             .peers
             .iter()
@@ -368,23 +368,23 @@ fn write_index(index: &Index) -> Vec<u8> {
 
 fn read_index(mut bytes: &[u8]) -> Option<Index> {
     let bytes = &mut bytes;
-    let messages = read_number(bytes)?;
-    let entries = read_number(bytes)?;
-    let count = read_number(bytes)?;
+    let messages = take_number(bytes)?;
+    let entries = take_number(bytes)?;
+    let count = take_number(bytes)?;
     let mut blocks = Vec::new();
     let mut at = MAGIC.len() as u64;
     for _ in 0..count {
-        let length = read_number(bytes)?;
-        let unpacked = usize::try_from(read_number(bytes)?).ok()?;
+        let length = take_number(bytes)?;
+        let unpacked = usize::try_from(take_number(bytes)?).ok()?;
         let first = (
-            AccountNumber(read_number(bytes)?),
-            MessageId(read_number(bytes)?),
+            AccountNumber(take_number(bytes)?),
+            MessageId(take_number(bytes)?),
         );
-        let entries = read_number(bytes)?;
-        let oldest = read_number(bytes)?;
-        let newest = oldest.checked_add(read_number(bytes)?)?;
+        let entries = take_number(bytes)?;
+        let oldest = take_number(bytes)?;
+        let newest = oldest.checked_add(take_number(bytes)?)?;
         let mut peers = Vec::new();
-        for _ in 0..read_number(bytes)? {
+        for _ in 0..take_number(bytes)? {
             let (peer, rest) = bytes.split_first_chunk()?;
             peers.push(u16::from_be_bytes(*peer));
             *bytes = rest;
@@ -412,13 +412,13 @@ fn read_entries(block: &Bytes) -> Option<Vec<Entry>> {
     let mut entries = Vec::new();
     let mut bytes: &[u8] = block;
     while !bytes.is_empty() {
-        let owner = read_number(&mut bytes)?;
-        let id = read_number(&mut bytes)?;
-        let time = read_number(&mut bytes)?;
-        let sent = read_number(&mut bytes)?;
+        let owner = take_number(&mut bytes)?;
+        let id = take_number(&mut bytes)?;
+        let time = take_number(&mut bytes)?;
+        let sent = take_number(&mut bytes)?;
         let (peer, rest) = bytes.split_first_chunk()?;
         bytes = rest;
-        let length = usize::try_from(read_number(&mut bytes)?).ok()?;
+        let length = usize::try_from(take_number(&mut bytes)?).ok()?;
         let (stanza, rest) = bytes.split_at_checked(length)?;
         bytes = rest;
         entries.push(Entry {

@@ -38,9 +38,6 @@ use cache::BlockCache;
 pub use rewriting::CompactionReport;
 pub use verify::VerifyReport;
 
-/// The capacity of the cache of decompressed blocks and indexes.
-const BLOCK_CACHE_BYTES: usize = 16 << 20;
-
 /// A store that extends the archives of another store with cold files.
 pub struct TieredStore {
     /// The inner store, which has a catalogue.
@@ -84,7 +81,7 @@ impl TieredStore {
         bounds: ColdFileLimits,
     ) -> Option<Arc<TieredStore>> {
         store.catalogue()?;
-        let blocks = BlockCache::new(BLOCK_CACHE_BYTES);
+        let blocks = BlockCache::default();
         (!places.is_empty()).then(|| {
             Arc::new(TieredStore {
                 store,

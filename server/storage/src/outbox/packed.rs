@@ -14,6 +14,7 @@
 //! Room events and reports never share a row with other kinds. A release that predates them skips a
 //! row with an unknown item, and then loses nothing else.
 
+use cluster::wire::{put_number, take_number};
 use smallvec::SmallVec;
 use xmpp_core::BareJid;
 
@@ -21,7 +22,6 @@ use super::{
     AccountChange, AccountEvent, OutboxEvent, OutboxRow, ReportEvent, RoomEvent, SavedMessage,
     WriteEvents,
 };
-use crate::leb128::{read_number, write_number};
 use crate::{AccountNumber, MessageId, NewMessage, Owner, RemoteJidHash, Role};
 
 const VERSION: u8 = 1;
@@ -66,13 +66,13 @@ impl Packer {
         }
         let row = self.row_with_capacity(draft.stanza.len() + 40);
         row.push(MESSAGE);
-        write_number(offset, row);
-        write_number(draft.time, row);
+        put_number(row, offset);
+        put_number(row, draft.time);
         for owner in &draft.owners {
             let role = owner.role;
             let bits =
                 u64::from(role.waits) | u64::from(role.archived) << 1 | u64::from(role.sent) << 2;
-            write_number(owner.account.0 << 3 | bits, row);
+            put_number(row, owner.account.0 << 3 | bits);
         }
         row.push(0);
         write_bytes(&draft.stanza, row);
@@ -82,12 +82,12 @@ impl Packer {
     pub fn account(&mut self, event: &AccountEvent) {
         let row = self.row_with_capacity(event.account.as_str().len() + 40);
         row.extend_from_slice(&[ACCOUNT, event.change as u8]);
-        write_number(event.time, row);
+        put_number(row, event.time);
         write_bytes(event.account.as_str().as_bytes(), row);
         match &event.reason {
             None => row.push(0),
             Some(reason) => {
-                write_number(reason.len() as u64 + 1, row);
+                put_number(row, reason.len() as u64 + 1);
                 row.extend_from_slice(reason.as_bytes());
             }
         }
@@ -120,7 +120,7 @@ impl Packer {
         let texts = [event.room.as_str(), &event.kind, &event.details];
         let row = self.row_with_capacity(texts.iter().map(|text| text.len()).sum::<usize>() + 20);
         row.push(ROOM);
-        write_number(event.time, row);
+        put_number(row, event.time);
         for text in texts {
             write_bytes(text.as_bytes(), row);
         }
@@ -130,7 +130,7 @@ impl Packer {
         let account = event.account.as_str();
         let row = self.row_with_capacity(account.len() + event.details.len() + 20);
         row.push(REPORT);
-        write_number(event.time, row);
+        put_number(row, event.time);
         write_bytes(account.as_bytes(), row);
         write_bytes(event.details.as_bytes(), row);
     }
@@ -154,7 +154,7 @@ impl Packer {
 }
 
 fn write_bytes(bytes: &[u8], out: &mut Vec<u8>) {
-    write_number(bytes.len() as u64, out);
+    put_number(out, bytes.len() as u64);
     out.extend_from_slice(bytes);
 }
 
@@ -182,11 +182,11 @@ impl OutboxRow {
     }
 
     fn message(&self, rest: &mut &[u8]) -> Option<SavedMessage> {
-        let id = MessageId(self.first.0.checked_add(read_number(rest)?)?);
-        let time = read_number(rest)?;
+        let id = MessageId(self.first.0.checked_add(take_number(rest)?)?);
+        let time = take_number(rest)?;
         let mut owners = SmallVec::new();
         loop {
-            let number = read_number(rest)?;
+            let number = take_number(rest)?;
             if number == 0 {
                 break;
             }
@@ -216,9 +216,9 @@ fn account(rest: &mut &[u8]) -> Option<AccountEvent> {
     let (change, bytes) = take_byte(rest)?;
     *rest = bytes;
     let change = *CHANGES.get(change as usize)?;
-    let time = read_number(rest)?;
+    let time = take_number(rest)?;
     let account = BareJid::parse_stored(std::str::from_utf8(read_bytes(rest)?).ok()?).ok()?;
-    let reason = match read_number(rest)? {
+    let reason = match take_number(rest)? {
         0 => None,
         length => {
             let reason = take(rest, usize::try_from(length - 1).ok()?)?;
@@ -234,7 +234,7 @@ fn account(rest: &mut &[u8]) -> Option<AccountEvent> {
 }
 
 fn room(rest: &mut &[u8]) -> Option<RoomEvent> {
-    let time = read_number(rest)?;
+    let time = take_number(rest)?;
     let mut text = || std::str::from_utf8(read_bytes(rest)?).ok();
     Some(RoomEvent {
         time,
@@ -245,7 +245,7 @@ fn room(rest: &mut &[u8]) -> Option<RoomEvent> {
 }
 
 fn report(rest: &mut &[u8]) -> Option<ReportEvent> {
-    let time = read_number(rest)?;
+    let time = take_number(rest)?;
     let mut text = || std::str::from_utf8(read_bytes(rest)?).ok();
     Some(ReportEvent {
         time,
@@ -259,7 +259,7 @@ fn take_byte(bytes: &[u8]) -> Option<(u8, &[u8])> {
 }
 
 fn read_bytes<'b>(rest: &mut &'b [u8]) -> Option<&'b [u8]> {
-    let length = usize::try_from(read_number(rest)?).ok()?;
+    let length = usize::try_from(take_number(rest)?).ok()?;
     take(rest, length)
 }
 

@@ -13,7 +13,9 @@ pub fn read(headers: &HeaderMap, now: Millis) -> Option<Duration> {
     let delay = match text.parse() {
         Ok(seconds) => Duration::from_secs(seconds),
         Err(_) => {
-            let date = httpdate::parse_http_date(text).ok()?.duration_since(UNIX_EPOCH);
+            let date = httpdate::parse_http_date(text)
+                .ok()?
+                .duration_since(UNIX_EPOCH);
             date.ok()?.saturating_sub(Duration::from_millis(now))
         }
     };

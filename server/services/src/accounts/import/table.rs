@@ -472,7 +472,7 @@ mod tests {
             "\nhunter2;romeo@localhost",
         ] {
             let error = read(text).unwrap_err();
-            assert_matches!(error, TableError::Columns(1 | 2), "{error:?}");
+            assert_matches!(error, TableError::Columns(1 | 2));
             assert!(!error.to_string().contains("hunter2"));
         }
     }

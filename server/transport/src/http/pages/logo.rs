@@ -6,10 +6,11 @@ use std::sync::Arc;
 use axum::extract::State;
 use axum::http::header;
 use axum::response::Response;
+use meerkat_base::media_type;
 use meerkat_config::MAX_LOGO_BYTES;
 use tokio::io::AsyncReadExt;
 
-use super::{media_type, page};
+use super::page;
 use crate::http::Site;
 use crate::http::response::{NO_SCRIPTS, set};
 
@@ -38,6 +39,6 @@ async fn read_logo(file: &Path) -> Option<Response> {
         .read_to_end(&mut bytes)
         .await
         .ok()?;
-    let kind = media_type(&file.to_string_lossy().to_lowercase());
+    let kind = media_type::of_asset(&file.to_string_lossy().to_lowercase());
     (length as u64 <= MAX_LOGO_BYTES).then(|| page(kind, bytes))
 }

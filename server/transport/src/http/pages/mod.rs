@@ -143,20 +143,3 @@ fn page(media_type: &'static str, content: impl Into<Body>) -> Response {
     ];
     (headers, content.into()).into_response()
 }
-
-fn media_type(name: &str) -> &'static str {
-    match name.rsplit_once('.').map(|(_, ending)| ending) {
-        Some("js") => SCRIPT,
-        Some("json") => JSON,
-        Some("css") => "text/css",
-        Some("wasm") => "application/wasm",
-        Some("svg") => "image/svg+xml",
-        Some("png") => "image/png",
-        Some("jpg" | "jpeg") => "image/jpeg",
-        Some("webp") => "image/webp",
-        Some("mp3") => "audio/mpeg",
-        Some("ogg") => "audio/ogg",
-        Some(_) => "application/octet-stream",
-        None => "text/plain; charset=utf-8",
-    }
-}

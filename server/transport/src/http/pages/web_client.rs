@@ -8,10 +8,11 @@ use axum::extract::{Path, State};
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::Response;
 use axum::routing::get;
+use meerkat_base::media_type;
 use meerkat_config::{AuthBackend, Config, HostedService};
 use serde_json::json;
 
-use super::{JSON, SCRIPT, Visit, add_slash, fixed, media_type, page, translated};
+use super::{JSON, SCRIPT, Visit, add_slash, fixed, page, translated};
 use crate::http::response::{plain_text, set, text};
 use crate::http::{Site, bosh, websocket};
 
@@ -117,7 +118,7 @@ async fn file(
         let Ok(bytes) = tokio::fs::read(folder.join(format!("{name}{ending}"))).await else {
             continue;
         };
-        let mut answer = page(media_type(&name), bytes);
+        let mut answer = page(media_type::of_asset(&name), bytes);
         set(&mut answer, header::CACHE_CONTROL, "max-age=3600");
         set(&mut answer, header::VARY, "Accept-Encoding");
         if !ending.is_empty() {

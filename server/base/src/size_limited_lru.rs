@@ -55,6 +55,15 @@ impl<K: Hash + Eq, V: Clone, const BYTES: usize> SizeLimitedLru<K, V, BYTES> {
         }
     }
 
+    /// Removes the values whose keys fail the test.
+    pub fn retain(&mut self, keep: impl Fn(&K) -> bool) {
+        self.entries.retain(|key, (_, bytes)| {
+            let is_kept = keep(key);
+            self.bytes -= if is_kept { 0 } else { *bytes };
+            is_kept
+        });
+    }
+
     /// Removes a value, and returns it.
     pub fn remove(&mut self, key: &K) -> Option<V> {
         let (value, bytes) = self.entries.pop(key)?;
