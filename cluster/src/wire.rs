@@ -197,9 +197,9 @@ impl Reader {
         self.text_as(|text| Some(text.to_owned()))
     }
 
-    /// Reads length-prefixed text, and parses it with `Jid::parse_stored`.
+    /// Reads a length-prefixed JID.
     pub fn jid(&mut self) -> Result<Jid, Malformed> {
-        self.text_as(|text| Jid::parse_stored(text).ok())
+        self.text_as(|text| Jid::parse(text).ok())
     }
 
     /// Reads an optional value written by [`put_option`].

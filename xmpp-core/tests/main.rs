@@ -1,6 +1,5 @@
 //! The integration tests of this crate. `tests/run` runs each module as a job of its own.
 
-mod legacy_addresses;
 mod properties;
 mod stream;
 mod transcripts;

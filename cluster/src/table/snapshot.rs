@@ -327,7 +327,7 @@ fn read_account(reader: &mut Reader) -> Result<Vec<Entry>, Malformed> {
             text.push('/');
             text.push_str(std::str::from_utf8(&resource).map_err(|_| Malformed)?);
         }
-        let jid = Jid::parse_stored(&text).map_err(|_| Malformed)?;
+        let jid = Jid::parse(&text).map_err(|_| Malformed)?;
         let session = SessionId {
             node: NodeId(reader.small()?),
             number: reader.number()?,

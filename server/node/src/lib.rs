@@ -19,7 +19,6 @@ mod draining;
 mod failover;
 pub mod group_status;
 mod jobs;
-mod legacy_addresses;
 pub mod listener_text;
 mod lost_sessions;
 mod monitoring;
@@ -314,7 +313,6 @@ impl Node {
                 store: store.clone(),
             });
         }
-        let legacy = legacy_addresses::enforce_during_upgrade(&*store).await;
         let cluster = ClusterParts::planned(&config, data_dir, plan, &store, monitoring).await?;
         let node = Node::build(
             config,
@@ -325,9 +323,6 @@ impl Node {
             cluster,
         )
         .await?;
-        if let Some(legacy) = legacy {
-            node.lift_after_upgrade(legacy);
-        }
         // A removed node replicates nothing, and keeps reading its last copy.
         if let Some(replica) = store
             .replica()

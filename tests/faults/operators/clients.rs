@@ -150,5 +150,5 @@ fn numbers_in(bytes: &[u8]) -> Vec<u32> {
 }
 
 fn jid(user: u32) -> BareJid {
-    BareJid::parse_stored(&format!("user{user}@localhost")).expect("a JID")
+    BareJid::parse(&format!("user{user}@localhost")).expect("a JID")
 }

@@ -34,8 +34,6 @@ const OWN_LOOPS: &[(&str, &[&str])] = &[
     ("database monitor", &["backends/src/postgres/primary/selection.rs"]),
     ("membership", &["membership/src/joining.rs"]),
     ("ACME", &["services/src/acme"]),
-    // They wait for an upgrade
-    ("legacy addresses", &[]),
     ("token key", &[]),
 ];
 

@@ -9,8 +9,7 @@ use std::borrow::Cow;
 
 use sha2::{Digest, Sha256};
 
-use super::precis::{self, Unicode};
-use super::rules::Rules;
+use super::precis;
 use super::{Jid, foreign, prepare};
 use crate::hex;
 
@@ -101,8 +100,8 @@ impl Part {
     fn is_valid(self, text: &str) -> bool {
         text.is_ascii()
             || match self {
-                Part::Local => prepare::username(text, Rules::Stored).is_ok(),
-                Part::Resource => precis::opaque_string(text, Unicode::Current).is_some(),
+                Part::Local => prepare::username(text).is_ok(),
+                Part::Resource => precis::opaque_string(text).is_some(),
             }
     }
 

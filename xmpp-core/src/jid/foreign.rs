@@ -12,7 +12,7 @@ use icu_properties::props::{
 use stringprep::tables::case_fold_for_nfkc;
 use unicode_normalization::UnicodeNormalization;
 
-use super::precis::{self, Unicode};
+use super::precis;
 
 /// Returns whether a localpart can be kept. It must not be mistakable for another JID, and must be
 /// safe to write into XML without escaping.
@@ -34,7 +34,7 @@ pub fn is_resource(resource: &str) -> bool {
 /// Removes from a resource the characters that OpaqueString rejects: `❤️` loses its variation
 /// selector. A valid resource is returned unchanged. The result can be empty.
 pub fn conform_resource(resource: &str) -> Cow<'_, str> {
-    let is_valid = |text: &str| precis::opaque_string(text, Unicode::Current).is_some();
+    let is_valid = |text: &str| precis::opaque_string(text).is_some();
     if resource.is_ascii() || is_valid(resource) {
         return Cow::Borrowed(resource);
     }

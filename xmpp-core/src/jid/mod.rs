@@ -8,7 +8,6 @@ mod escaping;
 mod foreign;
 mod precis;
 mod prepare;
-mod rules;
 mod serialize;
 
 use std::borrow::Borrow;
@@ -24,9 +23,8 @@ use smallvec::SmallVec;
 pub use escaping::{escape_localpart, unescape_localpart};
 pub use foreign::conform_resource;
 pub use prepare::{prepare_domain, prepare_local, prepare_password, prepare_resource};
-pub use rules::LegacyAddresses;
 
-use rules::Rules;
+use prepare::Rules;
 
 /// Maximum length of each part, in bytes after preparation (RFC 7622 sections 3.2 to 3.4).
 pub const PART_MAX_BYTES: usize = 1023;
@@ -80,18 +78,6 @@ impl Jid {
     /// A localpart or resource that PRECIS rejects is kept as it is, unless it has control or
     /// separating characters.
     pub fn parse(text: &str) -> Result<Jid, JidError> {
-        Jid::parse_by(text, Rules::Received)
-    }
-
-    /// Like [`Jid::parse`], for text from the database or another node: [`LegacyAddresses`] does
-    /// not apply.
-    pub fn parse_stored(text: &str) -> Result<Jid, JidError> {
-        Jid::parse_by(text, Rules::Stored)
-    }
-
-    // Inlined, so that the ASCII path does not carry `rules`.
-    #[inline(always)]
-    fn parse_by(text: &str, rules: Rules) -> Result<Jid, JidError> {
         let (bare, resource) = match memchr(b'/', text.as_bytes()) {
             Some(at) => (&text[..at], Some(&text[at + 1..])),
             None => (text, None),
@@ -104,7 +90,7 @@ impl Jid {
             let domain_at = local.map_or(0, |local| local.len() + 1);
             return Ok(Jid::from_parts(Arc::from(text), domain_at, bare.len()));
         }
-        Jid::prepare(local, domain, resource, rules)
+        Jid::prepare(local, domain, resource, Rules::Received)
     }
 
     /// Creates a JID from its parts, preparing each. Fails if PRECIS rejects a part.
@@ -248,11 +234,6 @@ impl BareJid {
         BareJid::without_resource(Jid::parse(text)?)
     }
 
-    /// See [`Jid::parse_stored`].
-    pub fn parse_stored(text: &str) -> Result<BareJid, JidError> {
-        BareJid::without_resource(Jid::parse_stored(text)?)
-    }
-
     fn without_resource(jid: Jid) -> Result<BareJid, JidError> {
         if jid.is_full() {
             Err(JidError::BadResource)
@@ -292,7 +273,7 @@ impl BareJid {
     /// room.
     pub fn is_strict(&self) -> bool {
         self.local()
-            .is_none_or(|local| prepare::username(local, Rules::New).is_ok())
+            .is_none_or(|local| prepare::username(local).is_ok())
     }
 
     /// See [`Jid::is_alike`].

@@ -17,25 +17,18 @@ use precis_profiles::precis_core::{
 use precis_profiles::{OpaqueString, UsernameCaseMapped};
 use unicode_normalization::UnicodeNormalization;
 
-/// The version of Unicode whose characters a profile allows.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Unicode {
-    V6_3,
-    Current,
-}
-
 /// The string classes of RFC 8264 section 4.
 #[derive(Clone, Copy)]
 enum Class {
-    Identifier(Unicode),
-    Freeform(Unicode),
+    Identifier,
+    Freeform,
 }
 
 /// Enforces UsernameCaseMapped (RFC 8265 section 3.3).
-pub fn username(text: &str, unicode: Unicode) -> Option<Cow<'_, str>> {
+pub fn username(text: &str) -> Option<Cow<'_, str>> {
     let profile = UsernameCaseMapped::new();
     let text = profile.width_mapping_rule(text).ok()?;
-    Class::Identifier(unicode).allows(&text).ok()?;
+    Class::Identifier.allows(&text).ok()?;
     let text = profile
         .normalization_rule(profile.case_mapping_rule(text).ok()?)
         .ok()?;
@@ -48,15 +41,15 @@ pub fn username(text: &str, unicode: Unicode) -> Option<Cow<'_, str>> {
 }
 
 /// Enforces OpaqueString (RFC 8265 section 4.2).
-pub fn opaque_string(text: &str, unicode: Unicode) -> Option<Cow<'_, str>> {
-    Class::Freeform(unicode).allows(text).ok()?;
+pub fn opaque_string(text: &str) -> Option<Cow<'_, str>> {
+    Class::Freeform.allows(text).ok()?;
     map_opaque_string(text)
 }
 
 /// Enforces OpaqueString, but allows the invisible parts of emoji, which keyboards insert without
 /// the user noticing.
 pub fn password(text: &str) -> Option<Cow<'_, str>> {
-    let class = Class::Freeform(Unicode::Current);
+    let class = Class::Freeform;
     let visible: String = text
         .chars()
         .filter(|character| !is_emoji_modifier(*character))
@@ -83,18 +76,12 @@ fn is_emoji_modifier(character: char) -> bool {
 
 impl StringClass for Class {
     fn get_value_from_char(&self, character: char) -> DerivedPropertyValue {
-        let (value, unicode) = match *self {
-            Class::Identifier(unicode) => (
-                IdentifierClass::default().get_value_from_char(character),
-                unicode,
-            ),
-            Class::Freeform(unicode) => (
-                FreeformClass::default().get_value_from_char(character),
-                unicode,
-            ),
+        let value = match self {
+            Class::Identifier => IdentifierClass::default().get_value_from_char(character),
+            Class::Freeform => FreeformClass::default().get_value_from_char(character),
         };
-        match (value, unicode) {
-            (DerivedPropertyValue::Unassigned, Unicode::Current) => self.derive(character),
+        match value {
+            DerivedPropertyValue::Unassigned => self.derive(character),
             _ => value,
         }
     }
@@ -133,8 +120,8 @@ impl Class {
                 DerivedPropertyValue::Disallowed
             }
             _ => match self {
-                Class::Identifier(_) => DerivedPropertyValue::SpecClassDis,
-                Class::Freeform(_) => DerivedPropertyValue::SpecClassPval,
+                Class::Identifier => DerivedPropertyValue::SpecClassDis,
+                Class::Freeform => DerivedPropertyValue::SpecClassPval,
             },
         }
     }

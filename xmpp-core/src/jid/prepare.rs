@@ -6,11 +6,19 @@ use std::net::Ipv6Addr;
 
 use idna::uts46::{AsciiDenyList, DnsLength, Hyphens, Uts46};
 
-use super::rules::Rules;
 use super::{JidError, PART_MAX_BYTES, foreign, precis};
 
 /// Maximum input length. Composition can shorten a text, but hardly to a quarter.
 const INPUT_MAX_BYTES: usize = 4 * PART_MAX_BYTES;
+
+/// The rules for a localpart or resource that PRECIS rejects.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Rules {
+    /// For a name that is created here: the part is invalid.
+    New,
+    /// For a JID that may belong to another server: the part is kept unchanged.
+    Received,
+}
 
 /// Normalises and validates a localpart (RFC 7622 section 3.3).
 pub fn prepare_local(local: &str) -> Result<String, JidError> {
@@ -54,8 +62,8 @@ pub fn is_prepared(
 }
 
 pub fn local(local: &str, rules: Rules) -> Result<Cow<'_, str>, JidError> {
-    match username(local, rules) {
-        Err(JidError::BadLocal) if rules.keeps_foreign_parts() && foreign::is_local(local) => {
+    match username(local) {
+        Err(JidError::BadLocal) if rules == Rules::Received && foreign::is_local(local) => {
             check_length(Cow::Borrowed(local))
         }
         prepared => prepared,
@@ -63,16 +71,14 @@ pub fn local(local: &str, rules: Rules) -> Result<Cow<'_, str>, JidError> {
 }
 
 /// UsernameCaseMapped without `"&'/:<>@` (RFC 7622 section 3.3).
-pub fn username(local: &str, rules: Rules) -> Result<Cow<'_, str>, JidError> {
+pub fn username(local: &str) -> Result<Cow<'_, str>, JidError> {
     if all(local, LOCAL) {
         return check_length(Cow::Borrowed(local));
     }
     let prepared = if local.is_ascii() {
         Cow::Owned(local.to_ascii_lowercase())
     } else {
-        stable(local, JidError::BadLocal, |text| {
-            precis::username(text, rules.unicode())
-        })?
+        stable(local, JidError::BadLocal, precis::username)?
     };
     // Check for excluded characters after mapping: a fullwidth '@' maps to '@'.
     if prepared
@@ -131,11 +137,9 @@ pub fn domain(domain: &str) -> Result<Cow<'_, str>, JidError> {
 
 /// OpaqueString (RFC 7622 section 3.4).
 pub fn resource(resource: &str, rules: Rules) -> Result<Cow<'_, str>, JidError> {
-    match opaque(resource, |text| {
-        precis::opaque_string(text, rules.unicode())
-    }) {
+    match opaque(resource, precis::opaque_string) {
         Err(JidError::BadResource)
-            if rules.keeps_foreign_parts() && foreign::is_resource(resource) =>
+            if rules == Rules::Received && foreign::is_resource(resource) =>
         {
             check_length(Cow::Borrowed(resource))
         }

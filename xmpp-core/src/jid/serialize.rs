@@ -18,7 +18,7 @@ macro_rules! as_text {
         impl<'de> Deserialize<'de> for $type {
             fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<$type, D::Error> {
                 let text = Cow::<str>::deserialize(deserializer)?;
-                <$type>::parse_stored(&text).map_err(D::Error::custom)
+                <$type>::parse(&text).map_err(D::Error::custom)
             }
         }
     };

@@ -130,7 +130,7 @@ fn text<T>(bytes: &mut Bytes, read: impl FnOnce(&str) -> Option<T>) -> Option<T>
 }
 
 fn address(bytes: &mut Bytes) -> Option<Jid> {
-    text(bytes, |text| Jid::parse_stored(text).ok())
+    text(bytes, |text| Jid::parse(text).ok())
 }
 
 fn payload(mut bytes: Bytes) -> Option<Payload> {

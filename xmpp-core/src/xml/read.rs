@@ -50,7 +50,7 @@ pub fn frame<'a>(
     let has_normalized_resource = kind == Some(Kind::Presence)
         && raw_to(&tokens.attributes).is_some_and(has_unprepared_resource);
     let frame = match kind {
-        Some(kind) => stanza(kind, &start, &mut tokens, content, limits, scratch)?,
+        Some(kind) => stanza(kind, &start, &mut tokens, content, scratch)?,
         None if start.name == "stream" && tokens.scope.uri(start.namespace) == ns::STREAM => {
             return Err(second_header());
         }
@@ -140,10 +140,9 @@ fn stanza(
     start: &Start,
     tokens: &mut Tokens,
     content: &str,
-    limits: Limits,
     scratch: &mut Vec<u8>,
 ) -> Result<Frame, StreamError> {
-    let (mut stanza, mut fault) = envelope(kind, &tokens.attributes, &limits);
+    let (mut stanza, mut fault) = envelope(kind, &tokens.attributes);
     let mut max_bytes = tokens.max_output_bytes();
     if tokens.position() > SHORT_TAG_BYTES {
         max_bytes = room_for_payload(&mut stanza, max_bytes, tokens);
@@ -208,11 +207,7 @@ fn repair_relayed(stanza: &mut Stanza, max_bytes: usize) -> bool {
 }
 
 /// Parses a stanza's attributes. Those that RFC 6120 section 8.1 does not define are dropped.
-fn envelope(
-    kind: Kind,
-    attributes: &SmallVec<Attribute, 8>,
-    limits: &Limits,
-) -> (Stanza, Option<Fault>) {
+fn envelope(kind: Kind, attributes: &SmallVec<Attribute, 8>) -> (Stanza, Option<Fault>) {
     let mut stanza = Stanza::new(kind, Type::None);
     let mut from_is_bad = false;
     let mut to_is_bad = false;
@@ -222,14 +217,10 @@ fn envelope(
         if attribute.is_lang() {
             stanza.lang = Some(value.into());
         } else if attribute.is("from") {
-            stanza.from = Jid::parse(value)
-                .ok()
-                .or_else(|| stored_address(value, limits));
+            stanza.from = Jid::parse(value).ok();
             from_is_bad = stanza.from.is_none();
         } else if attribute.is("to") {
-            stanza.to = Jid::parse(value)
-                .ok()
-                .or_else(|| stored_address(value, limits));
+            stanza.to = Jid::parse(value).ok();
             to_is_bad = stanza.to.is_none();
         } else if attribute.is("id") {
             stanza.id = Some(value.into());
@@ -256,13 +247,6 @@ fn envelope(
             .find(|(bad, _)| *bad)
             .map(|(_, fault)| fault),
     )
-}
-
-/// A stored stanza stays readable while [`LegacyAddresses`](crate::jid::LegacyAddresses) restricts
-/// input.
-#[cold]
-fn stored_address(text: &str, limits: &Limits) -> Option<Jid> {
-    (*limits == Limits::TRUSTED).then(|| Jid::parse_stored(text).ok())?
 }
 
 fn kind_of(name: &str) -> Option<Kind> {

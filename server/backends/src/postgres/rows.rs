@@ -9,8 +9,7 @@ use super::failure::ErrorContext;
 pub type SavedRow = (i64, i64, bool, Vec<u8>);
 
 pub fn contact(text: &str, named: &ErrorContext) -> Result<BareJid, StoreError> {
-    BareJid::parse_stored(text)
-        .map_err(|error| named.damaged(format!("invalid JID {text:?}: {error}")))
+    BareJid::parse(text).map_err(|error| named.damaged(format!("invalid JID {text:?}: {error}")))
 }
 
 pub fn saved(row: SavedRow) -> StoredMessage {

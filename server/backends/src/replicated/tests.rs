@@ -30,7 +30,7 @@ const ACCOUNTS: u64 = 6;
 const START: u64 = 1_800_000_000_000;
 
 fn jid(number: u64) -> BareJid {
-    BareJid::parse_stored(&format!("user{number}@example.com")).expect("a JID")
+    BareJid::parse(&format!("user{number}@example.com")).expect("a JID")
 }
 
 fn options(path: &Path, bulk_rows: usize) -> Options {

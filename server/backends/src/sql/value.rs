@@ -105,7 +105,7 @@ impl SqlRow {
     /// Reads a JID.
     pub fn jid(&mut self) -> Result<Jid, InvalidRow> {
         let text = self.text()?;
-        Jid::parse_stored(&text).map_err(|source| InvalidRow::Jid { text, source })
+        Jid::parse(&text).map_err(|source| InvalidRow::Jid { text, source })
     }
 
     /// Reads a bare JID.
@@ -128,7 +128,7 @@ impl SqlRow {
 
 /// Parses a stored bare JID.
 pub fn bare_jid(text: &str) -> Result<BareJid, InvalidRow> {
-    BareJid::parse_stored(text).map_err(|source| InvalidRow::Jid {
+    BareJid::parse(text).map_err(|source| InvalidRow::Jid {
         text: text.to_owned(),
         source,
     })

@@ -364,7 +364,7 @@ impl Rooms {
             let mut records = RoomCursor::of(router.store(), &domain);
             while let Some((number, ..)) = records.next().await? {
                 for (key, value) in router.store().items(number, AFFILIATION).await? {
-                    let Ok(name) = BareJid::parse_stored(&key) else {
+                    let Ok(name) = BareJid::parse(&key) else {
                         continue;
                     };
                     if name.domain() == host

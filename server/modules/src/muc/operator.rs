@@ -85,7 +85,7 @@ impl StoredRoom {
                 ..
             } = decode(&value)?;
             if affiliation == Affiliation::Outcast
-                && let Ok(jid) = BareJid::parse_stored(&jid)
+                && let Ok(jid) = BareJid::parse(&jid)
             {
                 bans.insert(jid, Restriction { until, reason });
             }

@@ -321,7 +321,7 @@ fn message(reader: &mut Reader) -> Result<RemoteDelivery, Malformed> {
 fn address(reader: &mut Reader, mostly: Option<&Jid>) -> Result<Jid, Malformed> {
     reader.text_as(|text| match mostly.filter(|jid| jid.as_str() == text) {
         Some(jid) => Some(jid.clone()),
-        None => Jid::parse_stored(text).ok(),
+        None => Jid::parse(text).ok(),
     })
 }
 

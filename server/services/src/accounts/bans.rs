@@ -308,7 +308,7 @@ async fn read_all(
     router: &Router,
     table: &Table<AccountBan>,
 ) -> Result<Vec<(BareJid, AccountBan)>, StoreError> {
-    let parse = |(key, ban): (String, _)| Some((BareJid::parse_stored(&key).ok()?, ban));
+    let parse = |(key, ban): (String, _)| Some((BareJid::parse(&key).ok()?, ban));
     let all = table.read_all(router.store()).await?;
     Ok(all.into_iter().filter_map(parse).collect())
 }

@@ -72,7 +72,7 @@ impl StoredLists<'_> {
     /// Returns the operator's list.
     pub async fn own(self) -> Result<BTreeMap<BareJid, OwnEntry>, StoreError> {
         let all = OWN.read_all(self.0.store()).await?.into_iter();
-        let parse = |(jid, entry): (String, _)| Some((BareJid::parse_stored(&jid).ok()?, entry));
+        let parse = |(jid, entry): (String, _)| Some((BareJid::parse(&jid).ok()?, entry));
         Ok(all.filter_map(parse).collect())
     }
 

@@ -217,7 +217,7 @@ fn account(rest: &mut &[u8]) -> Option<AccountEvent> {
     *rest = bytes;
     let change = *CHANGES.get(change as usize)?;
     let time = take_number(rest)?;
-    let account = BareJid::parse_stored(std::str::from_utf8(read_bytes(rest)?).ok()?).ok()?;
+    let account = BareJid::parse(std::str::from_utf8(read_bytes(rest)?).ok()?).ok()?;
     let reason = match take_number(rest)? {
         0 => None,
         length => {
@@ -238,7 +238,7 @@ fn room(rest: &mut &[u8]) -> Option<RoomEvent> {
     let mut text = || std::str::from_utf8(read_bytes(rest)?).ok();
     Some(RoomEvent {
         time,
-        room: BareJid::parse_stored(text()?).ok()?,
+        room: BareJid::parse(text()?).ok()?,
         kind: text()?.to_owned(),
         details: text()?.to_owned(),
     })
@@ -249,7 +249,7 @@ fn report(rest: &mut &[u8]) -> Option<ReportEvent> {
     let mut text = || std::str::from_utf8(read_bytes(rest)?).ok();
     Some(ReportEvent {
         time,
-        account: BareJid::parse_stored(text()?).ok()?,
+        account: BareJid::parse(text()?).ok()?,
         details: text()?.to_owned(),
     })
 }

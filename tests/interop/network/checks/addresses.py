@@ -1,9 +1,7 @@
 """Addresses on which servers disagree: stringprep against PRECIS, and A-labels against U-labels."""
 import asyncio
-import contextlib
 import hashlib
 import re
-import sqlite3
 
 import lab
 from checks import long, short
@@ -178,26 +176,6 @@ async def a_component_learns_what_is_wrong_with_a_stanza():
         ("<message/>", host, "bad-request", "is missing"),
     ):
         has(await gate.ask(stanza, "</error>.*</(message|iq|presence)>"), f"from='{sender}'", f"to='gate.{host}'", *parts)
-
-
-@short
-async def new_addresses_wait_for_the_finished_upgrade():
-    server, peer = await Meerkat().start(), Scripted()
-    await server.stop()
-    with contextlib.closing(sqlite3.connect(server.folder / "data/meerkat.db")) as database:
-        database.execute("PRAGMA user_version = 14")
-    await server.start()
-    juliet, stream = await user(server, "juliet"), await peer.call(server)
-    contact = f"anna♥@{peer.domain}"
-    item = f"<query xmlns='jabber:iq:roster'><item jid='{contact}'/></query>"
-    await juliet.ask(f"<iq type='set' id='1'>{item}</iq>", "jid-malformed")
-    stream.send(chat(juliet.jid, "early", contact) + chat(juliet.jid, "plain", peer.jid))
-    assert "early" not in await juliet.expect("<body>plain")
-    assert await server.metric('meerkat_s2s_stanzas_dropped_total{stream="incoming"}') == 1
-    await server.ctl(f"db migrate --finish --config {server.folder}/meerkat.toml")
-    await lab.until(lambda: "no longer limited" in server.log(), "the end of the restriction")
-    stream.send(chat(juliet.jid, "late", contact))
-    await message(juliet, "late")
 
 
 async def with_a_labels(name, settings, is_first, **prosody):

@@ -221,7 +221,7 @@ pub(crate) fn substring(text: Option<&str>) -> String {
 /// of the store's index. `!` is the lowest character of a local part, and `0` the lowest domain.
 fn lower_bound(prefix: &str) -> Result<BareJid, Refusal> {
     let padding = "!".repeat(PART_MAX_BYTES.saturating_sub(prefix.len()));
-    BareJid::parse_stored(&format!("{prefix}{padding}@0")).map_err(|_| invalid_prefix(prefix))
+    BareJid::parse(&format!("{prefix}{padding}@0")).map_err(|_| invalid_prefix(prefix))
 }
 
 fn invalid_prefix(text: &str) -> Refusal {

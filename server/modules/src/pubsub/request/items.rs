@@ -113,7 +113,7 @@ impl Request {
             // Only a named publisher is hidden, so that a block identifies no other (XEP-0191).
             shown.retain(|item| {
                 item.attribute("publisher")
-                    .and_then(|publisher| Jid::parse_stored(publisher).ok())
+                    .and_then(|publisher| Jid::parse(publisher).ok())
                     .is_none_or(|publisher| !reader.hides_author(self.from.resource(), &publisher))
             });
         }
