@@ -30,7 +30,6 @@ mod shorthand;
 pub mod socket;
 mod text_limits;
 mod token_uses;
-mod upgrade;
 mod user_limits;
 
 use std::path::{Path, PathBuf};

@@ -9,7 +9,7 @@ use meerkat_base::task::NextStep;
 use meerkat_base::time::Millis;
 use meerkat_router::Router;
 use meerkat_services::admin_tokens::{self, NamedToken};
-use meerkat_storage::{Capability, StoreError};
+use meerkat_storage::StoreError;
 use parking_lot::Mutex;
 
 const WRITE_INTERVAL: Duration = Duration::from_mins(1);
@@ -33,18 +33,11 @@ impl TokenUses {
         self.0.lock().get(hash).map(|(_, time)| *time)
     }
 
-    /// Stores the pending times, or discards them while an upgrade is unfinished.
+    /// Stores the pending times.
     pub async fn flush(&self, router: &Router) -> Result<(), StoreError> {
         let uses = self.0.lock().clone();
-        if uses.is_empty() {
-            return Ok(());
-        }
-        let capabilities = router.capabilities();
-        let is_upgraded = capabilities.check(Capability::TokenLastUse).await?;
         for (hash, (name, time)) in uses {
-            if is_upgraded {
-                admin_tokens::record_use(router, &name, &hash, time).await?;
-            }
+            admin_tokens::record_use(router, &name, &hash, time).await?;
             let mut pending = self.0.lock();
             if pending.get(&hash).is_some_and(|(_, last)| *last == time) {
                 pending.remove(&hash);

@@ -18,7 +18,7 @@ use std::time::Duration;
 
 use cluster::links::ConnectError;
 use cluster::{Disk, NodeAddress, NodeId};
-use meerkat_storage::{Capability, ClusterRow, NodeRow, NodeState, Store, StoreError};
+use meerkat_storage::{ClusterRow, NodeRow, NodeState, Store, StoreError};
 
 use super::cluster_directory::{ClusterDirectory, JoinState, NodeFile};
 use super::opening::{accepts_connections, random_identity};
@@ -49,14 +49,8 @@ impl Membership {
             "{} is restarting to re-create the cluster as its only member",
             self.name
         );
-        // Greetings are more exact than `led`, but an earlier release's do not show its quorum.
-        #[expect(clippy::disallowed_methods, reason = "a capability compares it")]
-        let is_mixed = !Capability::QuorumInGreetings.is_in_cluster_version(self.cluster.version());
-        if let Some(surveyor) = self
-            .surveyor
-            .as_ref()
-            .filter(|_| led.is_none() || !is_mixed)
-        {
+        // Greetings are more exact than `led`.
+        if let Some(surveyor) = &self.surveyor {
             return Ok(restarting + &recreating::request(surveyor, force).await?);
         }
         let inner = self.inner()?;

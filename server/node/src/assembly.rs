@@ -126,9 +126,7 @@ impl<'a> Assembly<'a> {
         let storage = self.open_storage(store).await?;
         let router = self.start_router(&storage, &cluster)?;
         let services = self.start_services(&storage, &router).await?;
-        let modules = self
-            .install_modules(&storage, &router, &services, &cluster)
-            .await?;
+        let modules = self.install_modules(&storage, &router, &services).await?;
         cluster.arrivals.attach(&router);
         let transports = self.prepare_transports(&storage, &router, &modules).await?;
         store_condition.good();
@@ -292,12 +290,11 @@ impl<'a> Assembly<'a> {
         storage: &Storage,
         router: &Arc<Router>,
         services: &Services,
-        cluster: &ClusterParts,
     ) -> Result<ModuleDependencies, StartError> {
         let live = &self.live;
         let occupant_ids = OccupantIds::load(router.store()).await?;
-        let (directory, membership) = (&services.directory, &cluster.membership);
-        let devices = wiring::devices(router, directory, live, membership, self.data_dir).await?;
+        let directory = &services.directory;
+        let devices = wiring::devices(router, directory, live, self.data_dir).await?;
         let invites = Invites::new(router, live.clone(), services.uploads.clone());
         let groups = Groups::new(router, directory, live.clone());
         let spam_lists = Arc::new(SpamLists::new(live.clone()));

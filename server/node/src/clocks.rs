@@ -39,12 +39,9 @@ impl Node {
         let round_trip = begun.elapsed();
         // RFC 5905 section 8: the reply was made after half of the round trip.
         let own = sent + round_trip.as_millis() as u64 / 2;
-        // An earlier release responds with a failure.
-        let has_responded =
-            round_trip < REPLY_TIMEOUT && self.router.cluster().nodes().contains(&node);
         LinkReport {
             node: self.name_of(node),
-            round_trip_ms: has_responded.then(|| round_trip.as_micros() as f64 / 1000.0),
+            round_trip_ms: theirs.map(|_| round_trip.as_micros() as f64 / 1000.0),
             clock_offset_ms: theirs.map(|theirs| theirs as i64 - own as i64),
         }
     }

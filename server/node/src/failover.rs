@@ -14,7 +14,7 @@ use cluster::{Entry, Presence, RESERVED_DOMAIN, SessionId};
 use meerkat_base::future::Fut;
 use meerkat_base::task::{NextStep, StepResult, Worker};
 use meerkat_router::Router;
-use meerkat_storage::{Capability, Failover, Lineage};
+use meerkat_storage::{Failover, Lineage};
 use tokio::sync::watch;
 use tokio::time::{Instant, timeout};
 use xmpp_core::{BareJid, Jid};
@@ -22,7 +22,7 @@ use xmpp_core::{BareJid, Jid};
 use super::Node;
 
 /// Each node claims a resource of this JID, which puts its lineage into the Raft log
-/// ([`Statement::resource`]). Earlier releases replicate such claims without interpreting them.
+/// ([`Statement::resource`]).
 static DATABASE: LazyLock<BareJid> =
     LazyLock::new(|| BareJid::new(Some("database"), RESERVED_DOMAIN).expect("a constant address"));
 /// Interval at which the claims, which are in memory, are compared.
@@ -197,9 +197,7 @@ impl Agreement {
                 .set_contested(self.is_starting && self.started.elapsed() > RESTART_NOTICE_DELAY);
         }
         let is_up = cluster.hears_leader() && cluster.nodes().contains(&router.node());
-        // A cluster of the first release has no claims.
-        let has_claims = router.capabilities().has(Capability::Claims);
-        if claimed.and_then(Statement::lineage).is_some() || (is_up && !has_claims) {
+        if claimed.and_then(Statement::lineage).is_some() {
             router.set_database_agreed(true);
             self.is_starting = false;
         }
@@ -211,7 +209,7 @@ impl Agreement {
             _ if self.last_connected.elapsed() > DISCONNECTED => Statement::Disconnected(lineage),
             _ => Statement::Connected(lineage),
         };
-        if claimed != Some(statement) && is_up && has_claims {
+        if claimed != Some(statement) && is_up {
             let announced = timeout(CLAIM_LIMIT, announce(router, &mut self.own, statement)).await;
             if announced == Ok(true) {
                 tokio::task::yield_now().await;

@@ -10,7 +10,7 @@ use meerkat_config::{AuthBackend, Config};
 use meerkat_router::session::End;
 use meerkat_storage::cold_archive::TieredStore;
 use meerkat_storage::jobs::lease::JobLease;
-use meerkat_storage::{Capability, Finish, Job};
+use meerkat_storage::{Finish, Job};
 use tokio::task::JoinHandle;
 use xmpp_core::Jid;
 
@@ -194,7 +194,6 @@ impl Node {
     /// this node.
     async fn own_routes(self: Arc<Self>) -> StepResult {
         let (cluster, candidate) = (self.router.cluster(), self.candidate());
-        self.router.capabilities().until(Capability::Claims).await;
         if !cluster.hears_leader()
             || cluster
                 .claim(&candidate, self.candidacy, Presence::Willing)

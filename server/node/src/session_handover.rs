@@ -12,7 +12,6 @@ use futures_util::{StreamExt, stream};
 use meerkat_base::future::Fut;
 use meerkat_router::peers::{Drain, NodeCommand};
 use meerkat_router::session::{End, Session};
-use meerkat_storage::Capability;
 use parking_lot::Mutex;
 use tokio::time::{Instant, sleep, timeout_at};
 use xmpp_core::BareJid;
@@ -74,7 +73,7 @@ impl Node {
     ) -> Fut<'_, ()> {
         sessions.retain(|session| is_here(session) && session.sm_id.get().is_some());
         Box::pin(async move {
-            if sessions.is_empty() || !self.router.capabilities().has(Capability::SessionHandover) {
+            if sessions.is_empty() {
                 return;
             }
             let nodes = &Mutex::new(self.router.peers().successors().await);

@@ -47,7 +47,7 @@ pub enum SharedDirectory {
 struct Peers {
     sharing: Vec<String>,
     separate: Vec<String>,
-    /// Nodes that have published no marker: they are starting, run an older release, or use S3.
+    /// Nodes that have published no marker: they are starting, or use S3.
     unknown: Vec<String>,
 }
 
@@ -307,7 +307,7 @@ impl Peers {
         if !self.unknown.is_empty() {
             let unknown = self.unknown.join(", ");
             seen.push_str(&format!(
-                "; not compared with {unknown} (an older release, or another store)"
+                "; not compared with {unknown} (starting, or using another store)"
             ));
         }
         Finding::ok(kind.check(), seen)

@@ -6,7 +6,6 @@ use std::time::Duration;
 
 use meerkat_router::peers::NodeCommand;
 use meerkat_services::devices::GeneratedKey;
-use meerkat_storage::Capability;
 
 use super::Node;
 
@@ -28,15 +27,9 @@ impl Node {
         );
     }
 
-    /// Exchanges keys once with each node that comes up, as soon as the upgrade is finished.
+    /// Exchanges keys once with each node that comes up.
     pub(super) async fn share_token_key(self: Arc<Self>) {
-        tokio::select! {
-            () = self.until_stop_requested() => return,
-            () = self.router.capabilities().until(Capability::SharedTokenKey) => {}
-        }
         let (key, own) = (self.devices.token_key(), self.router.node());
-        // This ends the use of a well-known cookie, also in a cluster of one node.
-        key.share(None).await;
         let mut exchanged = BTreeSet::from([own]);
         while !self.is_stopping() {
             let nodes = self.router.cluster().nodes();

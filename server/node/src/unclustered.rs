@@ -2,7 +2,7 @@
 //! They get neither its stanzas nor its cache invalidations.
 //!
 //! Servers with different domains may share a database. Each one that sees another therefore
-//! publishes its domains. A server of an earlier release publishes nothing, and is not reported.
+//! publishes its domains.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

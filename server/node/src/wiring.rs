@@ -6,9 +6,8 @@ use std::time::Duration;
 
 use arc_swap::ArcSwap;
 use meerkat_base::random::random_bytes;
+use meerkat_config::Config;
 use meerkat_config::permissions::TOKEN_KEY_FILE;
-use meerkat_config::{Config, Secret};
-use meerkat_membership::Membership;
 use meerkat_modules::push::Push;
 use meerkat_modules::push::gateway::{Gateway, webpush};
 use meerkat_router::account_cache::shared::SharedAccounts;
@@ -21,7 +20,7 @@ use meerkat_services::uploads::{BlobStores, Uploads};
 use meerkat_storage::cold_archive::{ColdFileLimits, TieredStore};
 use meerkat_storage::jobs::expiry_clock::ExpiryClock;
 use meerkat_storage::replicated_blobs::ReplicatedBlobs;
-use meerkat_storage::{BlobKind, Cache, Capability, Store, StoreError};
+use meerkat_storage::{BlobKind, Cache, Store, StoreError};
 use meerkat_telemetry::metrics::Metrics;
 use sha2::{Digest, Sha256};
 
@@ -230,20 +229,18 @@ pub(super) async fn devices(
     router: &Arc<Router>,
     directory: &Arc<AccountManager>,
     live: &Arc<ArcSwap<Config>>,
-    membership: &Membership,
     data_dir: &Path,
 ) -> Result<Arc<Devices>, StartError> {
-    let key = token_key(&live.load_full(), router, membership, data_dir).await?;
+    let key = token_key(&live.load_full(), router, data_dir).await?;
     let devices = Devices::new(router, directory.clone(), live.clone(), key);
     Ok(Arc::new(devices))
 }
 
 /// Chooses the secret of tokens. With a well-known cookie as that secret, a copy of the database
-/// is enough to derive tokens, so a cluster keeps it only while it may have older nodes.
+/// is enough to derive tokens, so it is not used.
 async fn token_key(
     config: &Config,
     router: &Router,
-    membership: &Membership,
     data_dir: &Path,
 ) -> Result<TokenKey, StartError> {
     let stored = shared_key::<32>(router.store(), "auth.devices").await?;
@@ -259,13 +256,8 @@ async fn token_key(
     if let Some(secret) = config.auth.fast.key.as_ref().or(own_cookie) {
         return Ok(TokenKey::configured(&stored, secret.reveal()));
     }
-    let capabilities = router.capabilities();
-    let may_have_older_nodes =
-        !membership.is_standalone() && !capabilities.check(Capability::SharedTokenKey).await?;
-    let former = cookie.as_ref().filter(|_| may_have_older_nodes);
     let file = data_dir.join(TOKEN_KEY_FILE);
-    TokenKey::generated(&stored, &file, former.map(Secret::reveal))
-        .map_err(|source| StartError::FastKey { file, source })
+    TokenKey::generated(&stored, &file).map_err(|source| StartError::FastKey { file, source })
 }
 
 pub(super) async fn push(

@@ -134,7 +134,7 @@ impl Router {
                     ..
                 }
         );
-        if !only_grants || self.peers().is_alone() || !self.peers().supports_targeting() {
+        if !only_grants || self.peers().is_alone() {
             return Confirmation::AllNodes;
         }
         for account in accounts.iter().filter(|jid| self.is_served(jid.domain())) {

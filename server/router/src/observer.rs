@@ -251,7 +251,7 @@ impl Router {
                 self.save_or_bounce(&account, &delivery).await;
                 continue;
             }
-            // A saved message that an older node addressed to this session stays pending.
+            // An observer acknowledges nothing, so a saved message stays pending.
             if !is_consumer_jid(&session.jid)
                 && delivery.saved.is_some_and(|id| session.release(id))
             {

@@ -8,7 +8,6 @@ use std::time::Duration;
 
 use ahash::HashMap;
 use cluster::NodeId;
-use meerkat_storage::Capability;
 use parking_lot::Mutex;
 use tokio::sync::oneshot;
 use xmpp_core::{Element, Jid, Kind, Stanza, Type};
@@ -157,11 +156,7 @@ impl Router {
     pub(crate) fn take_answer(self: &Arc<Self>, stanza: &Stanza) -> bool {
         match awaiting_node(stanza) {
             None => return false,
-            Some(node)
-                if node == self.node || !self.capabilities.has(Capability::ForwardedIqReplies) =>
-            {
-                self.server_iqs.answer(stanza)
-            }
+            Some(node) if node == self.node => self.server_iqs.answer(stanza),
             Some(node) => {
                 _ = self.peers().send_or_queue(
                     node,

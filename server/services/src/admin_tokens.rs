@@ -79,7 +79,7 @@ impl AdminTokens {
         Ok(self.0.recent(MAX_AGE).await?.get(hash).cloned())
     }
 
-    /// Looks a token up in the store, because a node of an earlier release announces none.
+    /// Looks a token up in the store, because this node may have missed its announcement.
     pub async fn find_new(&self, hash: &str) -> Result<Option<NamedToken>, StoreError> {
         Ok(self.0.load().await?.get(hash).cloned())
     }

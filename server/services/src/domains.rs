@@ -5,16 +5,13 @@ use std::collections::BTreeMap;
 use meerkat_base::time::Millis;
 use meerkat_config::Secret;
 use meerkat_router::shared::Table;
-use meerkat_storage::Capability;
 use serde::{Deserialize, Serialize};
 use xmpp_core::sasl::ScramSecret;
 
 use crate::sealed::Sealed;
 
 /// The domains, by name. Their certificates count towards the limit.
-pub static DOMAINS: Table<StoredDomain> = Table::new("domains", "domain")
-    .requires(Capability::DynamicDomains)
-    .limited_to(256 << 20);
+pub static DOMAINS: Table<StoredDomain> = Table::new("domains", "domain").limited_to(256 << 20);
 /// The credentials of domain admins. They are separate because configured domains have them too.
 pub static ADMIN_SECRETS: Table<ScramSecret> = Table::new("domains", "domain admin");
 

@@ -11,7 +11,7 @@ use meerkat_router::shared::{Mirror, MirrorSource, Table};
 use meerkat_router::{Router, stanza_error};
 use meerkat_storage::invites::{ApiCredential, Invite, PasswordReset};
 use meerkat_storage::subscription::SubscriptionType;
-use meerkat_storage::{Account, Capability, RosterLimits, Store, StoreError, Write};
+use meerkat_storage::{Account, RosterLimits, Store, StoreError, Write};
 use serde_json::Value;
 use sha2::{Digest, Sha256};
 use xmpp_core::{BareJid, Stanza, StanzaError, Type, ns};
@@ -83,18 +83,13 @@ impl Invites {
     }
 
     /// Checks that an account can get a password reset link.
-    pub async fn check_reset(&self, jid: &BareJid) -> Result<(), StanzaError> {
+    pub fn check_reset(&self, jid: &BareJid) -> Result<(), StanzaError> {
         let domain = jid.domain();
         let config = self.config.load_full();
-        let failed = |error: StoreError| stanza_error(&error);
-        let router = self.router().map_err(failed)?;
-        let is_available = router.capabilities().check(Capability::ResetLinks).await;
         let reason = if !config.modules.invites.enabled {
             "modules.invites is not enabled".to_owned()
         } else if config.account_backend(jid) != AuthBackend::Internal {
             format!("the passwords of {domain} are managed by an external backend")
-        } else if !is_available.map_err(failed)? {
-            Capability::ResetLinks.unavailable().to_string()
         } else {
             return Ok(());
         };
@@ -111,7 +106,7 @@ impl Invites {
     ) -> Result<InviteLink, StanzaError> {
         let failed = |error: StoreError| stanza_error(&error);
         let (router, jid) = (self.router().map_err(failed)?, &account.jid);
-        self.check_reset(jid).await?;
+        self.check_reset(jid)?;
         let config = self.config.load_full();
         let reset = PasswordReset {
             account: account.number,

@@ -8,7 +8,7 @@ use meerkat_router::Router;
 use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::account_cache::privacy::Traffic;
 use meerkat_storage::records::Collection;
-use meerkat_storage::{AccountNumber, Capability, Store, StoreError};
+use meerkat_storage::{AccountNumber, Store, StoreError};
 use serde::{Deserialize, Serialize};
 use xmpp_core::Jid;
 
@@ -39,10 +39,7 @@ pub async fn shown_to(
 
 /// Hides the logout that is about to be stored with this time.
 pub async fn hide(owner: AccountNumber, time: Millis, router: &Router) -> Result<(), StoreError> {
-    let (store, capabilities) = (router.store(), router.capabilities());
-    if !capabilities.check(Capability::VisibleLogouts).await? {
-        return Ok(());
-    }
+    let store = router.store();
     let shown = visible(owner, store).await?;
     let replace = |item: &mut Option<VisibleLogout>| {
         *item = Some(VisibleLogout {

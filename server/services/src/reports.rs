@@ -10,7 +10,6 @@ use meerkat_config::Config;
 use meerkat_router::Router;
 use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::account_cache::reports::{self, Author, Report};
-use meerkat_storage::Capability;
 use parking_lot::Mutex;
 use xmpp_core::{BareJid, Element, Jid, Stanza, Type, ns};
 
@@ -67,8 +66,7 @@ impl Reports {
         let settings = &config.modules.blocking;
         let limit = settings.reports_per_account as usize;
         let mut events = Vec::new();
-        if config.wants_events(Topic::Report) && router.capabilities().has(Capability::ReportEvents)
-        {
+        if config.wants_events(Topic::Report) {
             events.extend(reports.iter().map(|it| report_event(&jid, it)));
         }
         let stored = reports::add(

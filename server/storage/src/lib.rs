@@ -70,7 +70,7 @@ pub use blobs::{
     PendingUpload, PendingUploadPage, PutError, Usage,
 };
 pub use cache::{Cache, CacheError, CacheObserver};
-pub use capability::{Capabilities, Capability, CapabilityError};
+pub use capability::{Capabilities, Capability};
 pub use cold::{Catalogue, ColdCandidate, ColdChange, ColdFile, ColdFiles, ColdPart, ColdUsage};
 pub use error::{Space, StoreError, StoreLimit};
 pub use failover::{Failover, Lineage, Mismatch};

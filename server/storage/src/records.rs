@@ -81,7 +81,7 @@ impl Collection<'_> {
     }
 
     /// Like [`Collection::update`], with a limit for the collection. If the item changes, the same
-    /// transaction adds `events` to the outbox, which requires cluster version 6.
+    /// transaction adds `events` to the outbox.
     pub async fn update_within<T: Serialize + DeserializeOwned, R>(
         self,
         limit_bytes: u64,

@@ -148,7 +148,7 @@ pub enum PeerService {
     Membership = b'M',
     /// Copies of the database file.
     DatabaseCopy = b'C',
-    /// Digests of the database's tables. Needs cluster version 6.
+    /// Digests of the database's tables.
     Digests = b'D',
     /// Copies of uploaded files.
     Uploads = b'U',

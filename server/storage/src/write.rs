@@ -274,8 +274,7 @@ pub enum Write {
         owners: Vec<AccountNumber>,
     },
 
-    /// Like [`Write::Room`], and adds events to the outbox in the same transaction. Requires cluster
-    /// version 5.
+    /// Like [`Write::Room`], and adds events to the outbox in the same transaction.
     RoomWithEvents {
         /// The change to the room.
         write: RoomWrite,
@@ -283,8 +282,7 @@ pub enum Write {
         events: Vec<RoomEvent>,
     },
 
-    /// Like [`Write::SwapItem`], and adds events to the outbox in the same transaction. Requires
-    /// cluster version 6.
+    /// Like [`Write::SwapItem`], and adds events to the outbox in the same transaction.
     SwapItemWithEvents {
         /// The account that owns the item.
         owner: AccountNumber,
@@ -339,7 +337,7 @@ impl Write {
             || matches!(self.as_room(), Some(RoomWrite::Remove { .. }))
     }
 
-    /// Creates the write of a change to a room. Without events, every release can decode it.
+    /// Creates the write of a change to a room.
     pub fn for_room(write: RoomWrite, events: Vec<RoomEvent>) -> Write {
         if events.is_empty() {
             Write::Room(write)

@@ -23,7 +23,7 @@ use meerkat_net::xml_stream::{
 use meerkat_router::federation::destination::{component_account, instance_address};
 use meerkat_router::federation::{Route, RouteEvent, Signal, component_unavailable_error};
 use meerkat_router::{Router, forwarded};
-use meerkat_storage::{Capability, StoreError};
+use meerkat_storage::StoreError;
 use meerkat_telemetry::federation::StreamKind;
 use parking_lot::Mutex;
 use tokio::sync::oneshot;
@@ -161,10 +161,6 @@ impl Components {
         let router = &self.router;
         let temporary_error =
             |reason: String| StreamEnd::fault(StreamCondition::ResourceConstraint, reason);
-        if !router.capabilities().has(Capability::Components) {
-            let reason = Capability::Components.unavailable().to_string();
-            return Err(temporary_error(reason));
-        }
         let session = router.cluster().next_session();
         let address = instance_address(&component.name, router.now(), session);
         let route = address.and_then(|address| router.federation().add_instance(address, session));

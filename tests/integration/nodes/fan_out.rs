@@ -214,16 +214,6 @@ async fn assert_targeted(nodes: u32) {
     assert!(total(&loading) <= 8, "{loading:?}");
 }
 
-async fn assert_broadcast(nodes: u32) {
-    let counts = measure(&Servers::mixed(nodes, 3).await).await;
-    let others = (0..nodes as usize).filter(|node| *node != 1);
-    let once_each: Vec<_> = others.map(|node| (node, 1)).collect();
-    assert!(
-        counts[..3].iter().all(|one| *one == once_each),
-        "{counts:?}"
-    );
-}
-
 #[tokio::test(start_paused = true)]
 async fn only_nodes_with_recipients_get_messages_among_5() {
     assert_targeted(5).await;
@@ -232,16 +222,6 @@ async fn only_nodes_with_recipients_get_messages_among_5() {
 #[tokio::test(start_paused = true)]
 async fn only_nodes_with_recipients_get_messages_among_50() {
     assert_targeted(50).await;
-}
-
-#[tokio::test(start_paused = true)]
-async fn all_nodes_get_messages_during_an_upgrade_among_5() {
-    assert_broadcast(5).await;
-}
-
-#[tokio::test(start_paused = true)]
-async fn all_nodes_get_messages_during_an_upgrade_among_50() {
-    assert_broadcast(50).await;
 }
 
 /// Logs Juliet in on node 2 while node 1 receives no Raft log entries.

@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use cluster::NodeId;
 use cluster::transport::{MemoryNetwork, NetworkConditions};
-use cluster::wire::READS;
 use meerkat_base::time::Clock;
 use meerkat_config::{Config, TlsMode};
 use meerkat_node::Node;
@@ -42,21 +41,13 @@ impl Servers {
         configure: impl Fn(&mut Config),
         view: impl Fn(&Arc<MemoryStore>) -> Arc<dyn Store>,
     ) -> Servers {
-        Servers::start(count, &configure, &view, &|_| READS).await
+        Servers::start(count, &configure, &view).await
     }
 
-    /// Starts a cluster whose first node, and so the cluster, is limited to the version `reads`.
-    pub async fn mixed(count: u32, reads: u8) -> Servers {
-        let reads = |id| if id == NodeId(1) { reads } else { READS };
-        Servers::start(count, &|_| {}, &|store| store.clone(), &reads).await
-    }
-
-    /// Like `on`. `reads` returns the newest cluster version of each node.
-    pub async fn start(
+    async fn start(
         count: u32,
         configure: &dyn Fn(&mut Config),
         view: &dyn Fn(&Arc<MemoryStore>) -> Arc<dyn Store>,
-        reads: &dyn Fn(NodeId) -> u8,
     ) -> Servers {
         let mut cluster = InProcessCluster::default();
         cluster.network = MemoryNetwork::new(u64::from(count), NetworkConditions::reliable());
@@ -65,8 +56,7 @@ impl Servers {
         let mut nodes = Vec::new();
         // Separate clocks would differ by the real time between the nodes' starts.
         let clock = Clock::runtime();
-        for id in 1..=count {
-            cluster.reads = reads(NodeId(id));
+        for _ in 0..count {
             let among = cluster.next().await.expect("a member");
             let mut config = Config::default();
             allow_test_logins(&mut config);

@@ -16,7 +16,7 @@ use meerkat_router::shared::Table;
 use meerkat_services::admin_tokens;
 use meerkat_services::domains::SealedPair;
 use meerkat_storage::memory::MemoryStore;
-use meerkat_storage::{Capability, Failover, Lineage, Store, StoreError, Users};
+use meerkat_storage::{Failover, Lineage, Store, StoreError};
 use meerkat_tests::faulty_store::FaultyStore;
 use serde_json::{Value, json};
 use tempfile::TempDir;
@@ -178,33 +178,6 @@ async fn requests_for_a_token_share_their_reads() {
         // A request cannot use the result of a read that began before it, but it can use its error.
         assert_eq!(started.elapsed().as_secs(), if is_failing { 1 } else { 2 });
     }
-}
-
-#[tokio::test(start_paused = true)]
-async fn table_refuses_new_items_until_it_has_its_capability() {
-    let servers = Servers::mixed(2, 5).await;
-    let router = &servers.nodes[0].router;
-    let gated = Table::<u8>::new("tests", "numbers").requires(Capability::ReportEvents);
-    assert_eq!(gated.replace(router, "one", None).await, Ok(None));
-    let refusal = gated.replace(router, "one", Some(&1)).await.unwrap_err();
-    assert!(
-        refusal
-            .to_string()
-            .contains("until the upgrade is finished")
-    );
-    assert!(
-        servers
-            .store
-            .account(&gated.owner())
-            .await
-            .unwrap()
-            .is_none()
-    );
-
-    let open = Table::<u8>::new("tests", "numbers");
-    assert_eq!(open.replace(router, "one", Some(&1)).await, Ok(None));
-    assert_eq!(gated.replace(router, "one", Some(&2)).await, Ok(Some(1)));
-    assert_eq!(gated.replace(router, "one", None).await, Ok(Some(2)));
 }
 
 /// The commands as release 0.4 sends them.

@@ -8,9 +8,7 @@ use std::time::Duration;
 use meerkat_backends::postgres::{Postgres, diagnose};
 use meerkat_base::finding::Level;
 use meerkat_storage::archive::{ArchiveFilter, PageEnd};
-use meerkat_storage::{
-    AccountNumber, Archive, MessageId, NewMessage, OfflineQueue, Owner, Role, Store,
-};
+use meerkat_storage::{AccountNumber, Archive, MessageId, NewMessage, Owner, Role, Store};
 use meerkat_tests::services::postgres::PostgresServer;
 use meerkat_tests::speed;
 use meerkat_tests::writers::Writers;

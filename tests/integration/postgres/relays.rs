@@ -16,7 +16,6 @@ use meerkat_storage::jobs::expiry_clock::ExpiryClock;
 use meerkat_storage::memory::MemoryStore;
 use meerkat_storage::outbox::{OutboxGate, OutboxLimits, ShardSet, ShardedOutbox, WhenFull};
 use meerkat_storage::*;
-use meerkat_tests::released;
 use meerkat_tests::services::postgres::PostgresServer;
 use parking_lot::Mutex;
 use serde_json::Value;
@@ -24,7 +23,7 @@ use sqlx::{Connection, Executor, PgConnection};
 use tokio::sync::{Notify, watch};
 
 use crate::postgres::fixture::{bare, create, eventually, options};
-use crate::postgres::partitions::{execute, number};
+use crate::postgres::partitions::number;
 
 const LIMITS: OutboxLimits = OutboxLimits {
     max_bytes: 1 << 30,
@@ -153,16 +152,6 @@ async fn until_drained(store: &dyn Store) {
         other => Err(other),
     })
     .await;
-}
-
-#[tokio::test]
-async fn shards_are_used_only_once_the_upgrade_is_finished() {
-    let url = PostgresServer::shared().database().await;
-    execute(&url, &released::postgres()).await;
-    let store = open(&url).await;
-    assert_eq!(store.can_be_shared().await, Ok(false));
-    store.finish_schema(Finish::Now).await.expect("finishes");
-    assert_eq!(store.can_be_shared().await, Ok(true));
 }
 
 #[tokio::test]

@@ -121,7 +121,6 @@ async fn the_upgrade_finds_a_leader_that_differs_from_its_followers() {
     }
     replicas.reads = READS;
     Box::pin(replicas.start(options)).await;
-    assert_eq!(compare(&replicas, 0).await.uncompared.len(), 3);
 
     let member = replicas.member_at(0);
     let leader = wait_until!(TIMEOUT, member.status().leader, "no leader");

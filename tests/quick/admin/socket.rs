@@ -11,7 +11,10 @@ async fn socket_is_owner_only_and_deleted_on_drop() {
     let path = folder.path().join("ctl.sock");
     let socket = ControlSocket::bind(&path).unwrap();
     assert_eq!(path.metadata().unwrap().permissions().mode() & 0o777, 0o600);
-    assert!(matches!(ControlSocket::bind(&path), Err(SocketError::InUse(_))));
+    assert!(matches!(
+        ControlSocket::bind(&path),
+        Err(SocketError::InUse(_))
+    ));
     assert!(UnixStream::connect(&path).is_ok());
     drop(socket);
     assert!(!path.exists());
@@ -38,7 +41,10 @@ async fn other_files_are_not_removed() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("ctl.sock");
     std::fs::write(&path, "a diary").unwrap();
-    assert!(matches!(ControlSocket::bind(&path), Err(SocketError::NotASocket(_))));
+    assert!(matches!(
+        ControlSocket::bind(&path),
+        Err(SocketError::NotASocket(_))
+    ));
     assert_eq!(std::fs::read(&path).unwrap(), b"a diary");
 }
 

@@ -5,7 +5,6 @@ use std::fmt;
 use meerkat_services::spam::Standing;
 use meerkat_services::spam::entries::MAX_ENTRIES;
 use meerkat_services::spam::stored::{OwnEntry, StoredLists};
-use meerkat_storage::Capability;
 use serde::{Deserialize, Serialize};
 use xmpp_core::Jid;
 use xmpp_core::date::format_utc;
@@ -164,7 +163,6 @@ async fn change(admin: &Admin, jid: String, edit: Edit) -> Result<SpamChange, Re
                 format!("{jid} belongs to this server; ban an account with `account banUser`");
             return Err(Refusal::new(Code::BadAddress, why));
         }
-        admin.require(Capability::OwnSpamList).await?;
         let own = &spam.lists.snapshot().own;
         if own.len() >= MAX_ENTRIES && !own.contains_key(&jid) {
             let why = format!("the list may have at most {MAX_ENTRIES} entries");
@@ -173,10 +171,7 @@ async fn change(admin: &Admin, jid: String, edit: Edit) -> Result<SpamChange, Re
     }
     let stored = StoredLists(router);
     let hard = match edit {
-        Edit::Block { hard: true } => {
-            admin.require(Capability::HardBlocks).await?;
-            true
-        }
+        Edit::Block { hard: true } => true,
         // A script that repeats its blocks must not weaken one.
         Edit::Block { hard: false } => stored.own_entry(&jid).await?.is_some_and(|it| it.hard),
         Edit::Allow | Edit::Remove => false,

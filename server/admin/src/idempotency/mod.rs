@@ -22,7 +22,6 @@ use std::time::Duration;
 use meerkat_base::future::Fut;
 use meerkat_base::random::random_id;
 use meerkat_base::time::Millis;
-use meerkat_storage::Capability;
 use meerkat_storage::idempotency::{KeyHash, NewKey};
 use parking_lot::Mutex;
 use serde::Serialize;
@@ -57,7 +56,6 @@ impl Admin {
         output: &mut dyn Output,
     ) -> Result<Completion, Refusal> {
         let router = &self.node.router;
-        self.require(Capability::IdempotencyKeys).await?;
         let hash = key.next_hash(&caller.name)?;
         let request = key::fingerprint(hash, call, &self.node.directory.passwords).await?;
         let attempt = Arc::new(Attempt::new(router.clone(), hash, request, call));

@@ -3,13 +3,10 @@
 use std::time::Duration;
 
 use meerkat_storage::outbox::{ShardSet, ShardedOutbox};
-use meerkat_storage::{Job, Lease, MessageId, OutboxPosition, OutboxRow, StoreFut, Upgrade};
+use meerkat_storage::{Job, Lease, MessageId, OutboxPosition, OutboxRow, StoreFut};
 use xmpp_core::backoff::Backoff;
 
 use super::Postgres;
-
-/// A relay of an earlier release would ignore the column, and publish everything again.
-const FIRST_WITH_SHARDS: u32 = 17;
 
 /// Selects up to $1 bytes and $2 rows that the holder of the job $3 must publish, with their shards.
 /// $4 has the jobs of all shards. Rows with `first = 0` hold account or room events. Only rows after
@@ -58,11 +55,6 @@ const WRITERS: &str = "SELECT virtualtransaction FROM pg_locks
 const WRITERS_POLL: Backoff = Backoff::new(Duration::from_millis(5), Duration::from_millis(250));
 
 impl ShardedOutbox for Postgres {
-    #[expect(clippy::disallowed_methods, reason = "the backend's own tables")]
-    fn can_be_shared<'a>(&'a self) -> StoreFut<'a, bool> {
-        Box::pin(async { Ok(self.schema().await?.version >= FIRST_WITH_SHARDS) })
-    }
-
     fn unpublished<'a>(
         &'a self,
         job: Job,

@@ -13,7 +13,7 @@
 use std::time::Duration;
 
 use cluster::RecordLog;
-use meerkat_storage::{Capability, StoreError, request_time};
+use meerkat_storage::{StoreError, request_time};
 use parking_lot::Mutex;
 use tokio::sync::{Notify, oneshot, watch};
 use tokio::time::{Instant, timeout};
@@ -97,9 +97,8 @@ impl ReplicatedStore {
         let latest = *self.barriers.latest.lock();
         let begun = log.current_as_of().max(latest.map(|(begun, _)| begun))?;
         let index = log.committed().max(latest.map_or(0, |(_, index)| index));
-        let has_positions = log.version() >= Capability::PeerPositions.cluster_version();
         let is_current = received < begun && begun.elapsed() < MAX_AGE;
-        (is_current && has_positions && log.observed() <= index).then_some(index)
+        (is_current && log.observed() <= index).then_some(index)
     }
 
     /// Returns an index after which no entry up to `committed` has changes.

@@ -16,7 +16,7 @@ use cluster::{AppendError, RECORD_MAX_BYTES, RecordLog};
 use meerkat_storage::in_doubt::{Outcome, Resolver};
 use meerkat_storage::outbox::OutboxGate;
 use meerkat_storage::replica::ReplicaParts;
-use meerkat_storage::{Capability, InDoubtCommit, MessageId, QueueFull, StoreError, StoreLimit};
+use meerkat_storage::{InDoubtCommit, MessageId, QueueFull, StoreError, StoreLimit};
 use parking_lot::Mutex;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc, oneshot, watch};
 use tokio::time::{Instant, sleep, timeout};
@@ -355,7 +355,7 @@ impl Proposer<'_> {
             id,
             time: since_epoch().as_millis() as u64,
             has_events: self.store.options.outbox.is_some(),
-            has_compact_rows: self.log.version() >= Capability::CompactReplicas.cluster_version(),
+            has_compact_rows: true,
             changes: &[],
             saves: &[],
             acknowledged: &[],

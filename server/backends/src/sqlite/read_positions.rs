@@ -5,9 +5,7 @@
 //! secondary index, and which the stored counters leave out. Reads add these rows to the node's
 //! items and counters. Any other change of the node first *merges* them into `pubsub_item`.
 //!
-//! This form needs a finished schema 20. The nodes of a cluster finish a migration at different
-//! times and must write the same rows, so a flag in each batch selects the form (cluster version
-//! 7).
+//! In a cluster, a flag in each batch selects this form. Batches of releases before 0.5 lack it.
 
 use meerkat_storage::pubsub::*;
 use meerkat_storage::{StoreError, StoreLimit, WriteResult};

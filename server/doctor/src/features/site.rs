@@ -8,7 +8,7 @@ use meerkat_config::{HttpTls, Uri};
 use meerkat_net::dns::is_public;
 use meerkat_net::tls::ascii;
 use meerkat_services::uploads::PublicUrl;
-use meerkat_transport::http::{NO_SCRIPTS, probe};
+use meerkat_transport::http::probe;
 
 use super::names::Endpoint;
 use super::{Context, Problem, certificate, errors};
@@ -239,13 +239,6 @@ impl<'a> Site<'a> {
         if response.header(probe::HEADER).is_some() {
             let seen = format!("{base} leads to a different Meerkat server at {address}");
             return Problem::failure(seen, self.advice(chat));
-        }
-        if response.header("content-security-policy") == Some(NO_SCRIPTS) {
-            let seen = format!("{base} leads to an earlier release of Meerkat at {address}");
-            return Problem::warning(
-                seen,
-                "finish the rolling upgrade; if none is in progress, correct the DNS records",
-            );
         }
         if matches!(status, 401 | 403 | 429) && self.key.is_some() {
             let seen = format!("{base} refuses requests from this machine with status {status}");

@@ -7,7 +7,7 @@ use bytes::Bytes;
 use cluster::NodeId;
 use meerkat_config::NodeName;
 use meerkat_storage::replica::{PeerCallHandler, PeerCalls, PeerService};
-use meerkat_storage::{Capability, Finish, NodeRow, NodeState, Store, StoreError, StoreFut};
+use meerkat_storage::{NodeRow, NodeState, Store, StoreError, StoreFut};
 use meerkat_telemetry::health::Condition;
 use parking_lot::Mutex;
 use tokio::sync::watch;
@@ -172,11 +172,6 @@ impl MembershipService {
         }
         // The applicant joins through the first member, and any other may be down.
         members.sort_by_key(|row| row.id != node.id.0);
-        // A release without replication must not open this copy again. Any other may still be a
-        // member, or the applicant.
-        if !Capability::Replicas.is_in_schema_of(&*self.store).await? {
-            self.store.finish_schema(Finish::Now).await?;
-        }
         let Applicant { name, address, .. } = applicant;
         let id = self.store.register_node(&name, &address).await?;
         tracing::info!(node = name, id, address, "enrolled a new node");

@@ -12,9 +12,7 @@
 //! ```
 //!
 //! Occupants are not checked again when they change their nick, resume their session, or are
-//! restored after a failover. Until an upgrade is finished, the service is also asked about present
-//! occupants and members, and a join can re-create a room that ends at that moment without
-//! `room_create`.
+//! restored after a failover.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -24,17 +22,15 @@ use meerkat_router::Router;
 use meerkat_router::hooks::RoutedStanza;
 use meerkat_router::storable::LIGHT_AFFILIATIONS;
 use meerkat_services::archive::MAM_1;
-use meerkat_storage::Capability;
 use xmpp_core::{BareJid, Element, Jid, Kind, Stanza, StanzaError, Type, ns};
 
 use super::affiliation::Affiliation;
 use super::light_service::{CREATE, item_jid};
 use super::occupant::OccupantSession;
-use super::operator::StoredRoom;
 use super::reach::named_users;
 use super::room::child_named;
 use super::wire::{Action, Effects, Outcome, Reply};
-use super::{Rooms, nick, store_unavailable, temporary_error};
+use super::{Rooms, nick, temporary_error};
 use crate::filter::{CheckedAction, MessageFilter, Requester, RoomJoin, RoomMembers};
 
 /// Maximum number of requests to the room for one stanza. Two suffice unless the room changes.
@@ -117,16 +113,6 @@ impl Rooms {
         router: &Arc<Router>,
     ) -> Outcome {
         let room = approval.room;
-        if !router.capabilities().has(Capability::RoomApproval) {
-            // The store answers in place of the room. It misses a room that ends before the stanza
-            // arrives, and the service is also asked about present occupants and members.
-            let mut assumed = std::mem::take(&mut approval.unapproved);
-            if assumed.creates {
-                let stored = StoredRoom::read(router.store(), room).await;
-                assumed.creates = stored.map_err(store_unavailable)?.is_none();
-            }
-            approval.obtain(assumed, router).await?;
-        }
         for _ in 0..MAX_ROUNDS {
             let action = if approval.unapproved.is_empty() {
                 Action::Stanza(stanza.clone())

@@ -330,23 +330,13 @@ impl Rooms {
                 }
             }
         };
-        let version = match outcome {
-            Ok(Reply::VersionedArchive { version, .. }) => Some(version),
-            _ => None,
-        };
         match outcome {
             Ok(Reply::Relay { from, to }) => self.relay(routed, from, to, router).await,
-            Ok(
-                Reply::Archive {
-                    room: number,
-                    sees_real_jids,
-                }
-                | Reply::VersionedArchive {
-                    room: number,
-                    sees_real_jids,
-                    ..
-                },
-            ) => {
+            Ok(Reply::VersionedArchive {
+                room: number,
+                sees_real_jids,
+                version,
+            }) => {
                 let mut reader = requester.bare();
                 if !sees_real_jids && has_with_field(&query) {
                     // The filter for the reader's own messages would identify those of a deleted

@@ -9,12 +9,11 @@ use futures_util::future::join_all;
 use meerkat_base::task::NextStep;
 use meerkat_config::HostedService;
 use meerkat_router::Router;
-use meerkat_services::events::RoomChange;
 use meerkat_storage::records::decode;
 use meerkat_storage::rooms::{AFFILIATION, GUEST};
-use meerkat_storage::{AccountNumber, RoomWrite, StoreError, Write};
+use meerkat_storage::{AccountNumber, StoreError};
 use tokio::time::{Instant, timeout};
-use xmpp_core::{BareJid, Element, ErrorType, Kind, Stanza, Type};
+use xmpp_core::{BareJid, Element, Kind, Stanza, Type};
 
 use super::affiliation::Affiliation;
 use super::link::boot_of;
@@ -309,38 +308,14 @@ impl Rooms {
         }
         for domain in domains {
             let mut records = RoomCursor::of(router.store(), &domain);
-            while let Some((_, room, record)) = records.next().await? {
+            while let Some((_, room, _)) = records.next().await? {
                 // The room deletes itself, because it may be in memory on any node.
                 let purge =
                     Stanza::iq(Type::Set, "purge").with_child(&Element::new("purge", STORED));
-                match self.command(&room, room.jid(), purge, router).await {
-                    Ok(_) => continue,
-                    Err(error) if error.type_ == ErrorType::Wait => {
-                        return Err(StoreError::Unavailable(format!(
-                            "failed to remove {room}: {}",
-                            error.text.unwrap_or_default()
-                        )));
-                    }
-                    // A node of an earlier release rejects the command.
-                    Err(_) => {}
-                }
-                for claimed in router.store().claim_rooms(&[room]).await? {
-                    let mut events = Vec::new();
-                    if record.destroyed.is_none() && self.has_events(router) {
-                        let destroyed = RoomChange::Destroyed {
-                            reason: None,
-                            alternate: None,
-                        };
-                        events.push(destroyed.into_event(&claimed.jid, None, router.now()));
-                    }
-                    let remove = RoomWrite::Remove {
-                        fence: claimed.fence,
-                        jid: claimed.jid,
-                    };
-                    router
-                        .store()
-                        .write(Write::for_room(remove, events))
-                        .await?;
+                if let Err(error) = self.command(&room, room.jid(), purge, router).await {
+                    let cause = error.text.as_deref().unwrap_or(error.condition.as_str());
+                    let reason = format!("failed to remove {room}: {cause}");
+                    return Err(StoreError::Unavailable(reason));
                 }
             }
         }

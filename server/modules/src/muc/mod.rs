@@ -52,7 +52,6 @@ use meerkat_config::{Config, HostedService, ServiceDomains};
 use meerkat_router::{Router, retry_later_error};
 use meerkat_services::archive::{ArchiveQueries, RoomPages};
 use meerkat_services::spam::SpamLists;
-use meerkat_storage::Capability;
 use parking_lot::Mutex;
 use tokio::sync::{Notify, Semaphore, oneshot};
 use tokio::time::Instant;
@@ -202,9 +201,8 @@ impl Rooms {
     }
 
     /// Returns whether changes to rooms are recorded as events.
-    fn has_events(&self, router: &Router) -> bool {
+    fn has_events(&self) -> bool {
         self.config.load().wants_events(Topic::Room)
-            && router.capabilities().has(Capability::RoomEvents)
     }
 
     fn is_stopped(&self) -> bool {
@@ -216,9 +214,6 @@ impl Rooms {
         let mut replicas = self.replicas.lock();
         let refusal = match () {
             _ if self.is_stopped() => "the server is shutting down",
-            _ if !router.capabilities().has(Capability::Rooms) => {
-                &Capability::Rooms.unavailable().to_string()
-            }
             _ if replicas.len() >= MAX_REPLICAS && !replicas.contains_key(room) => {
                 "too many rooms are in use"
             }

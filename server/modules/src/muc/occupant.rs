@@ -167,7 +167,7 @@ impl Occupant {
     }
 
     /// Returns the presence of a MUC Light member, which no client receives. It carries the
-    /// position after which the member was added, in an element that earlier releases ignore.
+    /// position after which the member was added.
     pub fn member_presence(added_after: Option<Mark>) -> Stanza {
         let presence = Stanza::presence(Type::None);
         let Some(mark) = added_after else {

@@ -12,7 +12,7 @@ use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use meerkat_base::random::random_bytes;
 use meerkat_router::Router;
-use meerkat_storage::{AccountNumber, Capability, Store, StoreError};
+use meerkat_storage::{AccountNumber, Store, StoreError};
 use tokio::time::timeout;
 use xmpp_core::{BareJid, Element, Stanza, ns};
 
@@ -66,13 +66,9 @@ impl OccupantIds {
         URL_SAFE_NO_PAD.encode(&tag.as_ref()[..18])
     }
 
-    /// Gives numbered IDs to all accounts that are created from now on. Does nothing during an
-    /// upgrade, because nodes of the earlier release would compute other IDs.
+    /// Gives numbered IDs to all accounts that are created from now on.
     pub(super) async fn number_new_accounts(&self, router: &Router) -> Result<(), StoreError> {
-        let capabilities = router.capabilities();
-        if self.marker.get().is_none()
-            && capabilities.check(Capability::NumberedOccupantIds).await?
-        {
+        if self.marker.get().is_none() {
             let _ = self.marker.set(router.reserved_account(&marker()).await?);
         }
         Ok(())

@@ -21,8 +21,7 @@ use super::log;
 use super::management::{Restriction, Restrictions};
 use super::record::{Member, RoomRecord};
 
-/// The attribute of an operator's `<destroy/>` that suppresses the room's tombstone. Nodes of
-/// earlier versions ignore it.
+/// The attribute of an operator's `<destroy/>` that suppresses the room's tombstone.
 pub const NO_TOMBSTONE: &str = "no-tombstone";
 
 /// The attribute of an operator's `<moderate/>` that limits it to the messages of one account.

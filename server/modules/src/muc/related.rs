@@ -8,7 +8,7 @@
 //! ```
 //!
 //! The room reads only those stanzas, and the author's stanzas after `through`. It checks all rights
-//! itself. A room on a node of an earlier release ignores the element.
+//! itself.
 
 use meerkat_router::Router;
 use meerkat_services::conversation::reference::{

@@ -24,10 +24,10 @@ const MAX_TRANSFER_BYTES: usize = 2 << 20;
 /// The hash is an item ID that the client chose, and must not inflate presence beyond its limit.
 const AVATAR_HASH_BYTES: usize = 128;
 
-/// The state that follows the followers in a session transfer. Earlier releases neither send nor
-/// read it.
-#[derive(Default, Serialize, Deserialize)]
-struct TransferAdditions {
+/// A session's rooms in a transfer, which are encoded with postcard.
+#[derive(Serialize, Deserialize)]
+struct TransferredRooms {
+    followers: Vec<TransferredFollower>,
     /// `TransferredFollower::notified` of each follower.
     notified: Vec<Option<Mark>>,
     remote_rooms: Vec<(BareJid, Membership)>,
@@ -74,27 +74,26 @@ impl OnSession for Rooms {
         self.each_replica(session, |replica| {
             all.extend(replica.transfer_out(session, &mut room_left))
         });
-        let additions = TransferAdditions {
+        let rooms = TransferredRooms {
             notified: all.iter().map(|follower| follower.notified).collect(),
+            followers: all,
             remote_rooms: self.remote.memberships(session),
         };
-        if all.is_empty() && additions.remote_rooms.is_empty() {
+        if rooms.followers.is_empty() && rooms.remote_rooms.is_empty() {
             return None;
         }
-        Some(STANDARD.encode(postcard::to_vec(&(all, additions)).ok()?))
+        Some(STANDARD.encode(postcard::to_vec(&rooms).ok()?))
     }
 
     fn on_transfer_in(&self, session: &Arc<Session>, known: Option<&str>, router: &Arc<Router>) {
         let bytes = known.and_then(|text| STANDARD.decode(text).ok());
-        let bytes = bytes.unwrap_or_default();
-        let Ok((all, rest)) = postcard::take_from_bytes::<Vec<TransferredFollower>>(&bytes) else {
+        let Some(Ok(rooms)) = bytes.map(|bytes| postcard::from_bytes::<TransferredRooms>(&bytes))
+        else {
             return;
         };
-        let additions: TransferAdditions = postcard::from_bytes(rest).unwrap_or_default();
-        self.remote.restore(session, additions.remote_rooms);
-        let mut notified = additions.notified.into_iter();
-        for mut carried in all {
-            carried.notified = notified.next().flatten();
+        self.remote.restore(session, rooms.remote_rooms);
+        for (mut carried, notified) in rooms.followers.into_iter().zip(rooms.notified) {
+            carried.notified = notified;
             let room = carried.own.address.bare();
             self.set_followed(session.id, &room, true);
             self.replica(&mut self.replicas.lock(), &room, router)

@@ -55,7 +55,7 @@ pub enum Item {
     Ping,
     /// The replica no longer needs the room.
     Idle,
-    /// A request with its [`Request::key`]. Requires cluster version 6.
+    /// A request with its [`Request::key`].
     KeyedRequest(Box<Request>, Box<NewKey>),
 }
 
@@ -94,7 +94,6 @@ pub enum Entry {
     Detached,
     /// Part of a MUC Light snapshot: the newest messages, which were published before the node was
     /// known to need them. Each is given as its age and the position before it, oldest first.
-    /// Requires cluster version 4.
     Unconfirmed(Vec<(Millis, Mark)>),
 }
 
@@ -170,8 +169,8 @@ pub enum Action {
     /// A stanza from the operator, with owner privileges.
     ///
     /// Two kinds come from the server itself. A presence carries the requester's new avatar hash,
-    /// and is addressed to the room's bare JID so that earlier releases ignore it. A message with a
-    /// direct invitation (XEP-0249) reports that the requester has invited another user.
+    /// and is addressed to the room's bare JID. A message with a direct invitation (XEP-0249)
+    /// reports that the requester has invited another user.
     Command(Stanza),
     /// The operator creates the room, with the requester as its owner.
     Create,
@@ -185,8 +184,7 @@ pub enum Action {
     Load,
     /// The last node is shutting down.
     Shutdown,
-    /// A stanza that the room executes only if it has none of these effects. Requires cluster
-    /// version 6.
+    /// A stanza that the room executes only if it has none of these effects.
     Unapproved(Box<(Stanza, Effects)>),
 }
 
@@ -209,11 +207,8 @@ pub enum Reply {
     /// The presence came from a session that is not in the room, which must be notified of that
     /// (XEP-0045 section 7.2.18).
     NotJoined,
-    /// The requester may read the archive. The requester's own node runs the query.
-    Archive {
-        room: AccountNumber,
-        sees_real_jids: bool,
-    },
+    /// Never sent. It keeps the numbers of the later variants.
+    Unused,
     /// The IQ must be relayed with these JIDs.
     Relay {
         from: Jid,
@@ -222,8 +217,8 @@ pub enum Reply {
     Resumed(#[serde(with = "shared")] Arc<Occupant>),
     /// The reply to [`Action::Unapproved`] if its stanza would have these effects.
     NeedsApproval(Effects),
-    /// Like [`Reply::Archive`], with the version that a cached page must have. Requires cluster
-    /// version 7.
+    /// The requester may read the archive. Its own node runs the query, and may use a cached page
+    /// of this version.
     VersionedArchive {
         room: AccountNumber,
         sees_real_jids: bool,

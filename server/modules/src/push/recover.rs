@@ -11,7 +11,7 @@ use meerkat_base::task::{JobBuilder, NextStep, StepResult, Worker};
 use meerkat_base::time::Millis;
 use meerkat_router::Router;
 use meerkat_storage::push::PushRecord;
-use meerkat_storage::{AccountNumber, Capability, StoreError};
+use meerkat_storage::{AccountNumber, StoreError};
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 use tokio::time::{Instant, sleep};
@@ -58,13 +58,6 @@ struct Work {
     handed_over: Vec<BareJid>,
 }
 
-/// The accounts that a node scans.
-#[derive(Clone, Copy)]
-enum Scope {
-    All,
-    Owned,
-}
-
 impl Recovery {
     /// Schedules a scan after another node has crashed.
     pub(super) fn after_crash(&self) {
@@ -109,35 +102,32 @@ impl Recovery {
         std::mem::take(&mut state.requested)
     }
 
-    /// Returns the accounts to scan, if it is this node's turn.
-    fn claim_scan(&self, work: &Work, router: &Arc<Router>) -> Option<Scope> {
+    /// Returns whether this node must scan all accounts.
+    fn claim_scan(&self, work: &Work, router: &Arc<Router>) -> bool {
         if work.has_overflowed {
-            return Some(Scope::All);
+            return true;
         }
         if !work.after_crash {
-            return None;
-        }
-        if !router.capabilities().has(Capability::SinglePushScan) {
-            return Some(Scope::Owned);
+            return false;
         }
         // The lock is held, so that `after_node_down` sees the decision for an earlier departure.
         let mut state = self.state.lock();
         let is_own_turn = router.peers().is_longest_up();
         state.deferred = (!is_own_turn).then(Instant::now);
-        is_own_turn.then_some(Scope::All)
+        is_own_turn
     }
 }
 
 struct RecoveryJob {
     push: Arc<Push>,
-    /// The work in progress, with the accounts to scan and the time of the newest message to recover.
-    unfinished: Option<(Work, Option<Scope>, Millis)>,
+    /// The work in progress, whether it includes a scan, and the time of the newest message to recover.
+    unfinished: Option<(Work, bool, Millis)>,
 }
 
 impl Worker<Router> for RecoveryJob {
     async fn step(&mut self, router: &Arc<Router>) -> StepResult {
         let recovery = &self.push.recovery;
-        let (work, scope, until) = match self.unfinished.take() {
+        let (work, scans, until) = match self.unfinished.take() {
             Some(unfinished) => unfinished,
             None => {
                 // Newer messages are handled by a live node.
@@ -151,13 +141,13 @@ impl Worker<Router> for RecoveryJob {
                 while !router.cluster().hears_leader() {
                     sleep(SETTLE_DELAY).await;
                 }
-                let scope = recovery.claim_scan(&work, router);
-                (work, scope, until)
+                let scans = recovery.claim_scan(&work, router);
+                (work, scans, until)
             }
         };
-        if let Err(error) = self.push.recover_all(&work, scope, until, router).await {
+        if let Err(error) = self.push.recover_all(&work, scans, until, router).await {
             tracing::debug!(%error, "failed to recover missed push notifications; retrying");
-            self.unfinished = Some((work, scope, until));
+            self.unfinished = Some((work, scans, until));
             return Err(error.into());
         }
         recovery.state.lock().is_working = false;
@@ -202,7 +192,7 @@ impl Push {
     async fn recover_all(
         self: &Arc<Self>,
         work: &Work,
-        scope: Option<Scope>,
+        scans: bool,
         until: Millis,
         router: &Arc<Router>,
     ) -> Result<(), StoreError> {
@@ -210,16 +200,12 @@ impl Push {
             // The clock of the stopped node may be ahead, so no message counts as too new.
             self.recover_account(jid, Millis::MAX, router).await?;
         }
-        let Some(scope) = scope else { return Ok(()) };
-        let mut next = Some(AccountNumber(0));
+        let mut next = scans.then_some(AccountNumber(0));
         while let Some(after) = next {
             let page = router.store().push_candidates(after, RECENT).await?;
             next = page.next;
             for jid in page.accounts {
-                if matches!(scope, Scope::All) || router.cluster().owner_node(&jid) == router.node()
-                {
-                    self.recover_account(&jid, until, router).await?;
-                }
+                self.recover_account(&jid, until, router).await?;
             }
         }
         Ok(())

@@ -51,7 +51,7 @@ impl SpamFilter {
             return true;
         }
         for node in router.peers().nodes_of(&answer.account) {
-            // A node of an earlier release cannot tell, and its clients need their answers.
+            // The clients of a node that does not reply may still need their answers.
             let reply = TAKE_AWAITED.run_on(router, node, answer, PEER_TIMEOUT);
             if reply.await != Some(false) {
                 return true;

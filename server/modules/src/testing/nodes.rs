@@ -4,7 +4,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use cluster::transport::{MemoryNetwork, NetworkConditions};
-use cluster::wire::READS;
 use cluster::{Member, MemoryDisk, MessageReceiver, NodeId};
 use meerkat_base::time::Clock;
 use meerkat_config::Config;
@@ -28,8 +27,6 @@ pub struct TestCluster {
     config: Box<Config>,
     save: meerkat_router::Save,
     starts: u64,
-    /// The newest cluster version that nodes started from now on can read.
-    pub reads: u8,
     /// Whether each process has its own handle on the store, as it has with PostgreSQL.
     has_separate_connections: bool,
 }
@@ -41,20 +38,14 @@ impl TestCluster {
 
     pub async fn seeded(count: u32, seed: u64) -> TestCluster {
         let network = MemoryNetwork::new(seed, NetworkConditions::reliable());
-        TestCluster::on(network, count, meerkat_router::Save::Always, |_| {}, READS).await
+        TestCluster::on(network, count, meerkat_router::Save::Always, |_| {}).await
     }
 
-    /// Creates a cluster whose nodes can read cluster versions only up to `reads`.
-    pub async fn with_max_version(count: u32, reads: u8) -> TestCluster {
-        let network = MemoryNetwork::new(u64::from(count), NetworkConditions::reliable());
-        TestCluster::on(network, count, meerkat_router::Save::Always, |_| {}, reads).await
-    }
-
-    /// Like `with_max_version`, but the store distinguishes the nodes' writes and faults.
-    pub async fn with_separate_connections(count: u32, reads: u8) -> TestCluster {
+    /// Creates a cluster whose store distinguishes the nodes' writes and faults.
+    pub async fn with_separate_connections(count: u32) -> TestCluster {
         let network = MemoryNetwork::new(u64::from(count), NetworkConditions::reliable());
         let cluster =
-            TestCluster::without_nodes(network, count, meerkat_router::Save::Always, |_| {}, reads);
+            TestCluster::without_nodes(network, count, meerkat_router::Save::Always, |_| {});
         let cluster = TestCluster {
             has_separate_connections: true,
             ..cluster
@@ -72,7 +63,6 @@ impl TestCluster {
             count,
             save,
             configure,
-            READS,
         )
         .await
     }
@@ -82,9 +72,8 @@ impl TestCluster {
         count: u32,
         save: meerkat_router::Save,
         configure: impl Fn(&mut Config),
-        reads: u8,
     ) -> TestCluster {
-        let cluster = TestCluster::without_nodes(network, count, save, configure, reads);
+        let cluster = TestCluster::without_nodes(network, count, save, configure);
         Box::pin(cluster.start(count)).await
     }
 
@@ -93,7 +82,6 @@ impl TestCluster {
         count: u32,
         save: meerkat_router::Save,
         configure: impl Fn(&mut Config),
-        reads: u8,
     ) -> TestCluster {
         let mut config = Box::new(Config::default());
         configure(&mut config);
@@ -108,7 +96,6 @@ impl TestCluster {
             config,
             save,
             starts: 0,
-            reads,
             has_separate_connections: false,
         }
     }
@@ -182,7 +169,7 @@ impl TestCluster {
         let arrivals = Arc::new(PeerReceiver::default());
         let disk = self.disks[id.0 as usize - 1].clone();
         let start = self.starts * 1_000_000_000;
-        let starting = members::start(&self.network, id, disk, start, self.reads, &arrivals);
+        let starting = members::start(&self.network, id, disk, start, &arrivals);
         let member = starting.await.expect("a member");
         let receives: Arc<dyn MessageReceiver> = arrivals.clone();
         self.network.receive(id, &receives);

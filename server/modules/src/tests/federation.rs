@@ -5,11 +5,11 @@ use meerkat_base::time::DAY;
 use meerkat_router::Router;
 use meerkat_router::federation::*;
 use meerkat_router::hooks::{MaybeReady, OnReceived, RoutedStanza, Verdict};
-use meerkat_storage::{Capability, Users};
+use meerkat_storage::Users;
 use parking_lot::Mutex;
-use xmpp_core::{Stanza, Type};
+use xmpp_core::Stanza;
 
-use crate::testing::{TestCluster, TestServer, settle};
+use crate::testing::{TestServer, settle};
 
 /// A hook that records the ID of each stanza, and delays the one with the ID `slow` by a second.
 #[derive(Default)]
@@ -132,20 +132,5 @@ async fn sweep_opens_routes_with_queued_stanzas_and_removes_unused_accounts() {
             .await
             .unwrap()
             .is_none()
-    );
-}
-
-#[tokio::test(start_paused = true)]
-async fn federation_fails_with_an_explanation_until_the_cluster_is_upgraded() {
-    let earlier = Capability::Federation.cluster_version() - 1;
-    let cluster = TestCluster::with_max_version(2, earlier).await;
-    let _opened = cluster.nodes[0].router.federation().enable();
-    let mut juliet = cluster.login(0, "juliet@example.com/a").await;
-    juliet
-        .send("<message to='a@far.example'><body>a</body></message>")
-        .await;
-    let answer = &juliet.stanzas().await[0];
-    assert!(
-        answer.type_ == Type::Error && answer.error().unwrap().text.unwrap().contains("upgrade")
     );
 }

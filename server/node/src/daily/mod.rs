@@ -12,9 +12,7 @@ use meerkat_services::offline_retention;
 use meerkat_storage::archive::MaintenanceReport;
 use meerkat_storage::jobs::lease::JobLease;
 use meerkat_storage::jobs::leased::LeasedWorker;
-use meerkat_storage::{
-    AccountNumber, Capability, Job, StoreError, Write, WriteResult, idempotency, jobs,
-};
+use meerkat_storage::{AccountNumber, Job, StoreError, Write, WriteResult, idempotency, jobs};
 use strum::VariantArray;
 use tokio::task::JoinHandle;
 use tokio::time::Instant;
@@ -177,11 +175,7 @@ impl Node {
             Step::DeletedNames => {
                 names::remove_expired_tombstones(&self.router, config, now).await?
             }
-            Step::IdempotencyKeys => {
-                if self.router.capabilities().has(Capability::IdempotencyKeys) {
-                    idempotency::remove_expired(self.router.store(), now).await?
-                }
-            }
+            Step::IdempotencyKeys => idempotency::remove_expired(self.router.store(), now).await?,
             Step::OfflineQueues => {
                 let expired = offline_retention::expire_queues(turn, config, now).await?;
                 if expired > 0 {

@@ -140,7 +140,7 @@ async fn expiry_drops_the_cached_page_of_a_room() {
         jid: jid.clone(),
         room: Some(RoomView {
             pages: node.rooms.pages.clone(),
-            version: Some(meerkat_services::archive::ArchiveVersion::new(router)),
+            version: meerkat_services::archive::ArchiveVersion::new(router),
             reader: jid.clone(),
             sees_real_jids: true,
             strip: |_, _| {},
@@ -183,21 +183,4 @@ async fn tombstone_reserves_a_name_until_it_expires() {
         expired.await.expect("expires");
         assert_eq!(accounts.register(&romeo, "secret").await, registered);
     }
-}
-
-#[tokio::test(start_paused = true)]
-async fn no_tombstone_is_stored_before_the_upgrade_is_finished() {
-    let (store, directory) = (
-        Arc::new(MemoryStore::new()),
-        TempDir::new().expect("a directory"),
-    );
-    store.begin_upgrade();
-    let node = node(&store, &directory).await;
-    let romeo = BareJid::parse("romeo@localhost").expect("an address");
-    node.directory
-        .insert(&romeo, Vec::new())
-        .await
-        .expect("creates");
-    node.directory.remove(&romeo).await.expect("removes");
-    assert_eq!(node.directory.register(&romeo, "secret").await, Ok(()));
 }

@@ -29,19 +29,17 @@ struct Account {
     number: AccountNumber,
     banned: bool,
     blocked: Vec<Jid>,
-    is_asked: bool,
-    /// Number of pending subscription requests. Earlier releases omit it.
+    /// Release 0.5 does not read a record without it.
     #[serde(default)]
-    requests: Option<u32>,
+    is_asked: bool,
+    /// Number of pending subscription requests.
+    requests: u32,
     roster: RosterVersion,
     contacts: Vec<(BareJid, Subscription, bool)>,
     archiving: Option<String>,
     always: Vec<Jid>,
     never: Vec<Jid>,
-    /// Releases without push notifications omit it. Their records fail to parse, so the account is
-    /// read from the store.
     push: Box<[PushDevice]>,
-    /// Releases without privacy lists omit it. No account has any while their nodes can run.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     privacy: Option<Privacy>,
 }
@@ -56,7 +54,7 @@ pub fn write(jid: &BareJid, info: Option<&AccountInfo>) -> Bytes {
             banned: info.banned,
             blocked: info.blocked.to_vec(),
             is_asked: info.requests > 0,
-            requests: Some(info.requests),
+            requests: info.requests,
             roster: info.roster,
             contacts: info.contacts.iter().map(contact).collect(),
             archiving: archiving.map(|archiving| archiving.as_str().to_owned()),
@@ -84,10 +82,6 @@ pub fn read(jid: &BareJid, record: &[u8]) -> Option<Option<AccountInfo>> {
         None => None,
         Some(word) => Some(*Archiving::ALL.iter().find(|known| known.as_str() == word)?),
     };
-    // Without a count, assume the maximum. Callers that need the exact number count the requests.
-    let requests = account
-        .requests
-        .unwrap_or(if account.is_asked { u32::MAX } else { 0 });
     let contacts = account.contacts.into_iter();
     let contacts = contacts.map(|(jid, subscription, ask)| Contact {
         jid,
@@ -102,7 +96,7 @@ pub fn read(jid: &BareJid, record: &[u8]) -> Option<Option<AccountInfo>> {
         archive: Preferences::from_parts(archiving, account.always, account.never),
         push: account.push,
         privacy: account.privacy.map(Arc::new),
-        requests,
+        requests: account.requests,
         roster: account.roster,
         contacts: Contacts::new(contacts.collect()),
         has_roster: true,
@@ -164,16 +158,5 @@ mod tests {
         assert!(read(&other, &record).is_none());
         assert!(read(&jid, &record[..record.len() - 1]).is_none());
         assert!(read(&jid, b"").is_none());
-
-        // The previous release records only whether there are requests.
-        let mut earlier: serde_json::Value = serde_json::from_slice(&record).expect("JSON");
-        earlier["account"]
-            .as_object_mut()
-            .expect("an account")
-            .remove("requests");
-        let earlier = read(&jid, earlier.to_string().as_bytes())
-            .expect("valid record")
-            .expect("an account");
-        assert_eq!(earlier.requests, u32::MAX);
     }
 }

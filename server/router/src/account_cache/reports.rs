@@ -31,7 +31,7 @@ pub struct Report {
     pub text: String,
     /// The stanza IDs of the reported messages.
     pub stanza_ids: Vec<String>,
-    /// The room of each stanza ID that a local room has assigned. Earlier releases ignore it.
+    /// The room of each stanza ID that a local room has assigned.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub rooms: BTreeMap<String, BareJid>,
 }
@@ -41,7 +41,7 @@ pub struct Report {
 pub enum Author {
     /// The account, about others.
     Account,
-    /// The server, about the account. Earlier releases ignore these.
+    /// The server, about the account.
     Server,
 }
 

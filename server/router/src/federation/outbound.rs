@@ -10,7 +10,7 @@ use cluster::Presence;
 use lru::LruCache;
 use meerkat_base::time::Millis;
 use meerkat_config::Policy;
-use meerkat_storage::{AccountNumber, Capability};
+use meerkat_storage::AccountNumber;
 use meerkat_telemetry::limit::LimitKind;
 use parking_lot::Mutex;
 use xmpp_core::{Condition, ErrorType, Jid, Kind, Stanza, StanzaError, Type};
@@ -56,9 +56,6 @@ impl Federation<'_> {
         }
         if config.s2s.policy(to) == Policy::Refuse {
             return Err(refused_by_policy(to));
-        }
-        if !self.router.capabilities().has(Capability::Federation) {
-            return Err(not_found(&Capability::Federation.unavailable().to_string()));
         }
         // Never relay, and never query DNS for one of this server's own names.
         if !self.router.is_ours(from)

@@ -43,7 +43,7 @@ impl Peers<'_> {
                 }
                 self.send_contact_presence_to(viewer, &jid, &contacts);
                 if is_in_transit {
-                    // The viewer's node finds out where. An earlier release ignores the reply.
+                    // The viewer's node finds out where.
                     return PeerReply::MayBeAt(Vec::new());
                 }
             }

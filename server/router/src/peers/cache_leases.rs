@@ -15,7 +15,6 @@ use std::time::Duration;
 
 use cluster::NodeId;
 use meerkat_base::task::{NextStep, StepResult};
-use meerkat_storage::Capability;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 use tokio::time::{Instant, sleep_until, timeout};
@@ -151,9 +150,6 @@ impl Peers<'_> {
     /// to its client, if there is such data.
     pub(crate) async fn outdated_before(self, is_partitioned: bool) -> Option<Instant> {
         let (router, leases) = (self.router, &self.state().leases);
-        if !router.capabilities().has(Capability::CacheLeases) {
-            return None;
-        }
         let renewed = leases.renewal_ended.notified();
         let mut is_held = router.holds_lease_for(LEASE_MARGIN);
         // The lease of an idle node has expired, and costs less to renew than the data to read.
@@ -193,9 +189,7 @@ impl Router {
     /// Returns whether this node is alone or holds a lease. Renews one that ends soon.
     pub(crate) fn holds_lease(&self) -> bool {
         // With a shared cache there are no audits, which find the writers outside the cluster.
-        let is_usable =
-            self.accounts.shared().is_none() && self.capabilities().has(Capability::CacheLeases);
-        (is_usable || *self.observe_nodes().0 == [self.node])
+        (self.accounts.shared().is_none() || *self.observe_nodes().0 == [self.node])
             && self.holds_lease_for(Duration::ZERO)
     }
 

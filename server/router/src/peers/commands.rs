@@ -1,5 +1,5 @@
 //! Commands that features send between nodes. Commands and results are JSON, so a new command needs
-//! no new wire version: a node of an earlier release simply fails it.
+//! no new wire version: a node that does not know it simply fails it.
 
 use std::collections::HashMap;
 use std::marker::PhantomData;
@@ -9,7 +9,6 @@ use std::time::Duration;
 use cluster::NodeId;
 use futures_util::future::join_all;
 use meerkat_base::future::Fut;
-use meerkat_storage::Capability;
 use parking_lot::RwLock;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -96,11 +95,10 @@ where
 }
 
 impl<'a> Peers<'a> {
-    /// Returns this node, followed by the others that are up and can read commands.
+    /// Returns this node, followed by the others that are up.
     pub(crate) fn command_recipients(self) -> Vec<NodeId> {
         let (own, nodes) = (self.router.node, self.router.cluster.nodes());
-        let can_read = self.router.capabilities().has(Capability::NodeCommands);
-        let is_recipient = |node: &&NodeId| **node != own && can_read && self.is_running(**node);
+        let is_recipient = |node: &&NodeId| **node != own && self.is_running(**node);
         let others = nodes.iter().filter(is_recipient);
         std::iter::once(own).chain(others.copied()).collect()
     }
@@ -115,11 +113,9 @@ impl<'a> Peers<'a> {
         Box::pin(async move {
             if node == self.router.node {
                 Some(self.answer_command(&command).await)
-            } else if self.router.capabilities().has(Capability::NodeCommands) {
+            } else {
                 let request = PeerRequest::Command(command);
                 self.request_from(node, request, limit).await
-            } else {
-                None
             }
         })
     }
@@ -165,7 +161,7 @@ fn decode<R: DeserializeOwned>(reply: Option<PeerReply>) -> Option<R> {
 mod tests {
     use super::encode_command;
 
-    /// Earlier releases decode commands as the variants of one enum.
+    /// The encoding must not change, because nodes of other releases send it.
     #[test]
     fn commands_are_encoded_like_enum_variants() {
         assert_eq!(encode_command("unit", &()), r#""unit""#);

@@ -3,8 +3,8 @@
 //!
 //! The database reports which processes have written to it. The audit passes if each of them is a
 //! node of this cluster that confirms its invalidations. A node's reply is behind its invalidations
-//! on the link, and is not sent while its retry queue has any. A crashed node, a partitioned node,
-//! an earlier release and a server outside the cluster all fail to reply.
+//! on the link, and is not sent while its retry queue has any. A crashed node, a partitioned node
+//! and a server outside the cluster all fail to reply.
 //!
 //! A node whose commit is in doubt, or whose caller was cancelled, neither confirms nor renews
 //! until two minutes after the outcome is known. Audits also fail for up to 30 seconds when a node
@@ -16,7 +16,7 @@ use std::time::Duration;
 
 use cluster::NodeId;
 use meerkat_base::task::{NextStep, StepResult, Worker};
-use meerkat_storage::{Capability, StoreError, WriteCounts, WriterId};
+use meerkat_storage::{StoreError, WriteCounts, WriterId};
 use tokio::time::Instant;
 
 use super::{PeerReply, PeerRequest, Peers};
@@ -98,8 +98,8 @@ impl Peers<'_> {
 
     /// Returns those `nodes` that confirm their invalidations, by their writer IDs.
     async fn confirmed_writers(self, mut nodes: Vec<NodeId>) -> BTreeMap<WriterId, NodeId> {
-        let (own, capabilities) = (self.router.node, self.router.capabilities());
-        if !nodes.contains(&own) || !capabilities.has(Capability::InvalidationAudit) {
+        let own = self.router.node;
+        if !nodes.contains(&own) {
             return BTreeMap::new();
         }
         nodes.retain(|node| *node != own);

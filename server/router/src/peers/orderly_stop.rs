@@ -14,15 +14,15 @@
 //!
 //! If any step fails, no notice is sent, and the departure is handled as a crash.
 //!
-//! The notice needs cluster version 4. The first start of a new node also counts as a crash,
-//! because the session table reports it like a restart.
+//! The first start of a new node also counts as a crash, because the session table reports it like a
+//! restart.
 
 use std::time::Duration;
 
 use ahash::HashMap;
 use cluster::{Boot, LostSession, NodeId};
 use futures_util::future::{join_all, try_join_all};
-use meerkat_storage::{Capability, StoreError};
+use meerkat_storage::StoreError;
 use parking_lot::Mutex;
 use tokio::time::{sleep, timeout};
 use xmpp_core::BareJid;
@@ -101,7 +101,7 @@ impl Peers<'_> {
         let mut others = cluster.nodes().to_vec();
         let notices = &self.state().stop_notices;
         others.retain(|node| *node != self.router.node && !notices.has_stopped(*node));
-        if others.is_empty() || !self.router.capabilities().has(Capability::OrderlyStop) {
+        if others.is_empty() {
             return;
         }
         let announced = timeout(TIMEOUT, self.announce_stop_to(&others)).await;

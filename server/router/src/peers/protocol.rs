@@ -84,7 +84,7 @@ pub enum PeerMessage {
         /// The session's new number.
         session: SessionNumber,
     },
-    /// A stanza for a route. This variant and the next four require version 3.
+    /// A stanza for a route.
     Routed {
         /// The route's address.
         address: Jid,
@@ -209,13 +209,12 @@ pub enum PeerRequest {
         /// The accounts to reload. Empty means all.
         accounts: Vec<BareJid>,
     },
-    /// Confirm that the invalidations of all account changes were sent. Requires version 4.
+    /// Confirm that the invalidations of all account changes were sent.
     ConfirmInvalidations {
         /// The requesting node.
         to: NodeId,
     },
     /// Requests a lease (`cache_leases.rs`). The reply is `Done` if it continues the previous one.
-    /// Requires cluster version 7.
     Lease {
         /// The node that is to hold the lease.
         to: NodeId,
@@ -263,8 +262,7 @@ pub enum PeerRequest {
         sm_id: String,
         /// The authenticated account, to which the session must belong.
         account: BareJid,
-        /// The client's count of handled stanzas. `None` in a handover, which needs
-        /// `Capability::SessionHandover`.
+        /// The client's count of handled stanzas. `None` in a handover.
         h: Option<u32>,
         /// The session's new ID on the requesting node.
         to: SessionId,
@@ -302,10 +300,9 @@ pub enum PeerRequest {
     },
     /// Return whether the node accepts clients and is in contact with a leader.
     Readiness,
-    /// A `NodeCommand` as JSON. Requires version 3.
+    /// A `NodeCommand` as JSON.
     Command(String),
-    /// Reply once the receiving node sends nothing more to the sessions of a stopping node. This
-    /// variant and the next two require version 4.
+    /// Reply once the receiving node sends nothing more to the sessions of a stopping node.
     Stopping {
         /// The stopping node.
         node: NodeId,

@@ -2,7 +2,6 @@
 
 use bytes::Bytes;
 use cluster::{EncodedMessage, Entry, NodeId, SessionId};
-use meerkat_storage::Capability;
 use smallvec::SmallVec;
 use xmpp_core::BareJid;
 
@@ -119,8 +118,7 @@ impl Peers<'_> {
 
     /// Like [`Peers::send_to_rooms`], for PubSub. Lost events are recovered by reading the store.
     pub fn send_to_pubsub(self, node: NodeId, message: Bytes) -> bool {
-        self.router.capabilities().has(Capability::PubsubEvents)
-            && self.send_once(node, PeerMessage::Pubsub(message))
+        self.send_once(node, PeerMessage::Pubsub(message))
     }
 
     /// Sends a message if the link accepts it now. It is never queued.

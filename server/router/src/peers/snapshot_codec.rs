@@ -9,7 +9,7 @@
 //! flags     1 copy | 2 requested | 4 acknowledged | 8 to the full JID | 16 to the bare JID
 //! ```
 //!
-//! The additions are the text of a last module, `session`, which earlier releases ignore.
+//! The additions are the text of a last module, `session`.
 
 use std::sync::Arc;
 

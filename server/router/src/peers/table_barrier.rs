@@ -8,7 +8,6 @@
 use std::time::Duration;
 
 use cluster::{CANDIDATES, ClusterError};
-use meerkat_storage::Capability;
 use tokio::sync::Mutex;
 use tokio::time::{Instant, sleep, timeout};
 use xmpp_core::{Kind, Type};
@@ -27,12 +26,6 @@ const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(2);
 pub struct TableBarrier(Mutex<Option<Instant>>);
 
 impl Peers<'_> {
-    /// Returns whether every node expects only the events, room messages and confirmation requests
-    /// that concern it. Until an upgrade is finished, they go to all nodes.
-    pub fn supports_targeting(self) -> bool {
-        self.router.capabilities().has(Capability::TargetedMessages)
-    }
-
     /// Waits until the local session table includes every change that any node had applied at
     /// `time`, or until this node stops. Without a quorum it keeps waiting.
     pub async fn until_table_includes(self, time: Instant) {
@@ -40,12 +33,7 @@ impl Peers<'_> {
         while *completed <= Some(time) {
             sleep(INTERVAL).await;
             let submitted = Instant::now();
-            let passed = if self.supports_targeting() {
-                self.router.cluster.catch_up().await
-            } else {
-                self.pass_table_barrier().await
-            };
-            match passed {
+            match self.router.cluster.catch_up().await {
                 Ok(()) => *completed = Some(submitted),
                 Err(ClusterError::Stopped) => return,
                 Err(_) => {}
@@ -58,7 +46,7 @@ impl Peers<'_> {
     /// Returns whether it has caught up.
     pub async fn catch_up_with_table(self) -> bool {
         let cluster = &self.router.cluster;
-        let is_able = !self.is_alone() && self.supports_targeting() && cluster.hears_leader();
+        let is_able = !self.is_alone() && cluster.hears_leader();
         is_able
             && matches!(
                 timeout(CATCH_UP_TIMEOUT, cluster.catch_up()).await,

@@ -67,7 +67,7 @@ pub struct SessionSnapshot {
     pub flushing: bool,
     /// Each module's state for the session, by module name.
     pub module_state: Vec<(String, String)>,
-    /// The fields that a node of an earlier release neither sends nor reads.
+    /// The fields that are encoded as JSON.
     pub additions: SnapshotAdditions,
 }
 

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use std::marker::PhantomData;
 
 use meerkat_storage::records::{COLLECTION_BYTES, Collection};
-use meerkat_storage::{AccountNumber, Capability, Store, StoreError};
+use meerkat_storage::{AccountNumber, Store, StoreError};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use xmpp_core::BareJid;
@@ -17,7 +17,6 @@ use crate::Router;
 pub struct Table<T> {
     owner: &'static str,
     name: Cow<'static, str>,
-    capability: Option<Capability>,
     limit_bytes: u64,
     values: PhantomData<fn() -> T>,
 }
@@ -28,16 +27,9 @@ impl<T> Table<T> {
         Table {
             owner,
             name: Cow::Borrowed(name),
-            capability: None,
             limit_bytes: COLLECTION_BYTES,
             values: PhantomData,
         }
-    }
-
-    /// Refuses new items while nodes of an earlier release, which ignore them, may be running.
-    pub const fn requires(mut self, capability: Capability) -> Table<T> {
-        self.capability = Some(capability);
-        self
     }
 
     /// Replaces the default limit on the total size of the values.
@@ -110,26 +102,12 @@ impl<T: Serialize + DeserializeOwned> Table<T> {
         key: &str,
         mut change: impl FnMut(&mut Option<T>) -> R,
     ) -> Result<R, StoreError> {
-        let mut missing = self.capability;
-        if let Some(capability) = missing
-            && router.capabilities().check(capability).await?
-        {
-            missing = None;
-        }
-        let mut permitted_change = |item: &mut Option<T>| {
-            let is_new = item.is_none();
-            let result = change(item);
-            match missing.filter(|_| is_new && item.take().is_some()) {
-                Some(missing) => Err(StoreError::Unavailable(missing.unavailable().to_string())),
-                None => Ok(result),
-            }
-        };
         let items = match self.items(router.store()).await? {
             Some(items) => items,
             None => {
                 // Only an item creates its owner, so that an unused feature writes nothing.
                 let mut item = None;
-                let result = permitted_change(&mut item)?;
+                let result = change(&mut item);
                 if item.is_none() {
                     return Ok(result);
                 }
@@ -137,7 +115,7 @@ impl<T: Serialize + DeserializeOwned> Table<T> {
                 self.items_of(router.store(), owner)
             }
         };
-        Box::pin(items.update_within(self.limit_bytes, key, &[], permitted_change)).await?
+        Box::pin(items.update_within(self.limit_bytes, key, &[], |item| Ok(change(item)))).await?
     }
 
     /// Stores or deletes an item, and returns the earlier one.

@@ -24,7 +24,7 @@ use meerkat_router::Router;
 use meerkat_router::access::{ClosedSessions, Credentials, Denial, SaltDigest, Stage};
 use meerkat_router::session::Session;
 use meerkat_storage::push::PushRecord;
-use meerkat_storage::{Account, Capability, StoreError};
+use meerkat_storage::{Account, StoreError};
 use xmpp_core::BareJid;
 
 use crate::accounts::{AccountError, AccountManager};
@@ -65,9 +65,6 @@ pub struct Recovery {
     pub tokens: u64,
     /// The app passwords and browser sessions that were ended.
     pub issued: Vec<IssuedCredential>,
-    /// False if an unfinished login, or a session on an unreachable node, may survive. That is the
-    /// case only during an upgrade, for sessions that a new password does not end.
-    pub is_recorded: bool,
 }
 
 impl Access {
@@ -125,7 +122,7 @@ impl Access {
         self.ban_until(jid, reason, None).await
     }
 
-    /// Like [`Access::ban`], with an optional end, which needs [`Capability::TimedBans`].
+    /// Like [`Access::ban`], with an optional end.
     pub async fn ban_until(
         self: &Arc<Self>,
         jid: &BareJid,
@@ -201,13 +198,13 @@ impl Access {
             self.end_sign_ins(&account).await?;
             // Without a local password, the tokens end only with their devices.
             self.devices.remove_all(account.number).await?;
-            let is_recorded = self.record_recovery(&account).await?;
+            self.record_recovery(&account).await?;
             let ended = self.end_holdings(&account, Denial::Recovered, None).await?;
             // A login that was in progress may have added one.
             self.devices.remove_all(account.number).await?;
-            Ok((ended, is_recorded))
+            Ok(ended)
         };
-        let (ended, is_recorded) = rest.await.map_err(AccountError::Store)?;
+        let ended = rest.await.map_err(AccountError::Store)?;
         let with_token = devices.iter().filter(|(_, device)| device.has_token());
         Ok(Recovery {
             account,
@@ -215,7 +212,6 @@ impl Access {
             devices: devices.len() as u64,
             tokens: with_token.count() as u64,
             issued,
-            is_recorded,
         })
     }
 
@@ -228,19 +224,13 @@ impl Access {
         Ok(())
     }
 
-    /// Counts a recovery for the sessions that depend on the count. Returns false if the upgrade
-    /// does not permit that yet.
-    async fn record_recovery(&self, account: &Account) -> Result<bool, StoreError> {
+    /// Counts a recovery for the sessions that depend on the count.
+    async fn record_recovery(&self, account: &Account) -> Result<(), StoreError> {
         // It is always counted, because another node may accept client certificates.
         let router = self.router()?;
-        let capabilities = router.capabilities();
-        if !capabilities.check(Capability::RecoveryCounts).await? {
-            let has_certificates = self.config.load().auth.certificates.ca.is_some();
-            return Ok(!has_certificates && !self.directory.is_external(&account.jid));
-        }
         let count = |count: &mut Option<u32>| *count = Some(count.unwrap_or(0).saturating_add(1));
         let items = collection(&router, account.number);
-        items.update(check::RECOVERIES, count).await.map(|()| true)
+        items.update(check::RECOVERIES, count).await
     }
 
     /// Revokes a device's tokens and push registrations, and closes its sessions. Returns its

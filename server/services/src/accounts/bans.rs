@@ -14,7 +14,7 @@ use meerkat_base::time::Millis;
 use meerkat_router::Router;
 use meerkat_router::access::Denial;
 use meerkat_router::shared::{Mirror, MirrorSource, Table};
-use meerkat_storage::{Capability, StoreError, Write};
+use meerkat_storage::{StoreError, Write};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use tokio::sync::Notify;
@@ -22,8 +22,8 @@ use xmpp_core::BareJid;
 
 use super::{AccountError, AccountManager, AccountResult};
 
-static TIMED: Table<AccountBan> = Table::new("bans", "timed ban").requires(Capability::TimedBans);
-static KEPT: Table<AccountBan> = Table::new("bans", "kept ban").requires(Capability::KeptBans);
+static TIMED: Table<AccountBan> = Table::new("bans", "timed ban");
+static KEPT: Table<AccountBan> = Table::new("bans", "kept ban");
 /// The length to which a reason is cut in these tables, which all domains share.
 const REASON_CHARS: usize = 256;
 /// The delay after a failure, or while another node has yet to lift an expired ban.
@@ -93,7 +93,7 @@ impl MirrorSource<Option<Millis>> for BanEnds {
 
 impl AccountManager {
     /// Stores a ban, which replaces an earlier one and rejects further logins. `Access` closes the
-    /// sessions. A ban with an end needs [`Capability::TimedBans`].
+    /// sessions.
     pub(crate) async fn set_ban(
         &self,
         jid: &BareJid,
@@ -180,8 +180,8 @@ impl AccountManager {
         Ok(())
     }
 
-    /// Keeps the ban of an external account that is about to be deleted. If an unfinished upgrade or
-    /// a full table prevents that, it returns the reason for [`Self::keep_ban_in_row`].
+    /// Keeps the ban of an external account that is about to be deleted. If a full table prevents
+    /// that, it returns the reason for [`Self::keep_ban_in_row`].
     pub(super) async fn keep_ban(&self, jid: &BareJid) -> Result<Option<String>, AccountError> {
         if !self.is_external(jid) {
             return Ok(None);
@@ -190,16 +190,13 @@ impl AccountManager {
             return Ok(None);
         };
         let router = self.router()?;
-        if router.capabilities().check(Capability::KeptBans).await? {
-            let ban = AccountBan::abridged(&reason, self.ban_end(jid).await?);
-            match KEPT.replace(&router, jid.as_str(), Some(&ban)).await {
-                Ok(_) => return Ok(None),
-                Err(StoreError::Full(_)) => {}
-                Err(error) => return Err(error.into()),
-            }
+        let ban = AccountBan::abridged(&reason, self.ban_end(jid).await?);
+        match KEPT.replace(&router, jid.as_str(), Some(&ban)).await {
+            Ok(_) => Ok(None),
+            // The removal of a domain continues until it has no rows.
+            Err(StoreError::Full(_)) => Ok(router.is_served(jid.domain()).then_some(reason)),
+            Err(error) => Err(error.into()),
         }
-        // The removal of a domain continues until it has no rows.
-        Ok(router.is_served(jid.domain()).then_some(reason))
     }
 
     /// Deletes the timed ban of a deleted internal account. A leftover item has no effect on logins.

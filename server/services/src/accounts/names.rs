@@ -9,12 +9,11 @@ use meerkat_base::time::{DAY, Millis};
 use meerkat_config::{AuthBackend, Config};
 use meerkat_router::Router;
 use meerkat_router::shared::Table;
-use meerkat_storage::{Capability, StoreError};
+use meerkat_storage::StoreError;
 use sha2::{Digest, Sha256};
 use xmpp_core::{BareJid, StanzaError};
 
-static TOMBSTONES: Table<Millis> =
-    Table::new("names", "deleted name").requires(Capability::DeletedNames);
+static TOMBSTONES: Table<Millis> = Table::new("names", "deleted name");
 /// The deleted names that other servers may know. These cannot tell the next holder from the former
 /// one, so the names never expire. See [`shard`].
 static FEDERATED: Table<()> = Table::new("names", "federated name");
@@ -77,11 +76,6 @@ pub(super) async fn keep_deleted(
         table.replace(router, &key, Some(&())).await?;
     }
     if !is_wanted {
-        return Ok(());
-    }
-    let capabilities = router.capabilities();
-    if !capabilities.check(Capability::DeletedNames).await? {
-        tracing::warn!(%jid, "failed to reserve a deleted name: the upgrade is not finished");
         return Ok(());
     }
     let time = if is_permanent {

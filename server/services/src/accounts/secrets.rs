@@ -34,9 +34,8 @@ impl KeyPolicy {
             })
             .collect();
         let mut hashes = offered.clone();
-        // Any credential can verify PLAIN, but nodes of the first release, which may share the
-        // store, need SHA-256.
-        if mechanisms.contains(&Mechanism::Plain) && !hashes.contains(&ScramHash::Sha256) {
+        // Any credential can verify PLAIN, but it needs one.
+        if hashes.is_empty() && mechanisms.contains(&Mechanism::Plain) {
             hashes.push(ScramHash::Sha256);
         }
         KeyPolicy {

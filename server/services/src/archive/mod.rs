@@ -39,8 +39,8 @@ pub struct ArchiveSource {
 pub struct RoomView {
     /// The cache of the newest pages of all rooms.
     pub pages: Arc<RoomPages>,
-    /// The archive's version when the room permitted the query. Without one, no page is cached.
-    pub version: Option<ArchiveVersion>,
+    /// The archive's version when the room permitted the query.
+    pub version: ArchiveVersion,
     /// The reader's real JID.
     pub reader: BareJid,
     /// True if the reader may see the real JIDs of occupants.

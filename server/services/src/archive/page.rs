@@ -11,7 +11,6 @@ use meerkat_storage::{AccountNumber, MessageId, StoredMessage};
 use xmpp_core::xml::escape;
 use xmpp_core::{Element, Jid, Payload, Stanza, StanzaError, Type, date, ns};
 
-use super::RoomView;
 use super::former_ids::IdLookup;
 use super::position::Position;
 use super::query::{Page, Query, is_with};
@@ -74,12 +73,12 @@ pub async fn query(
     let mut newest = None;
     if is_newest && is_counted && max <= CHUNK {
         let page = match &source.room {
-            Some(RoomView {
-                pages,
-                version: Some(version),
-                ..
-            }) => pages.newest(owner, *version, max + 1, router).await,
-            _ => SharedPage::read(owner, max + 1, router).await,
+            Some(view) => {
+                view.pages
+                    .newest(owner, view.version, max + 1, router)
+                    .await
+            }
+            None => SharedPage::read(owner, max + 1, router).await,
         };
         newest = Some(page.map_err(|error| stanza_error(&error))?);
     }

@@ -44,13 +44,12 @@ impl TokenKey {
         }
     }
 
-    /// Reads the secret from a file, or generates it. A `former` secret, which nodes of an earlier
-    /// release use, takes its place until the first call of [`TokenKey::share`].
-    pub fn generated(stored: &[u8], file: &Path, former: Option<&str>) -> io::Result<TokenKey> {
+    /// Reads the secret from a file, or generates it.
+    pub fn generated(stored: &[u8], file: &Path) -> io::Result<TokenKey> {
         let secret = key_file::read_or_create(file)?;
         let age = file.metadata()?.modified()?.duration_since(UNIX_EPOCH);
         let created = age.unwrap_or_default().as_millis() as Millis;
-        let mut key = TokenKey::configured(stored, former.unwrap_or(&secret));
+        let mut key = TokenKey::configured(stored, &secret);
         let generated = Mutex::new(GeneratedKey { created, secret });
         key.generated = Some((generated, file.to_owned()));
         Ok(key)
@@ -67,16 +66,13 @@ impl TokenKey {
         let (key, file) = self.generated.as_ref()?;
         // The lock covers the write, so that the file ends up with the oldest of concurrent keys.
         let mut key = key.lock().await;
-        let older = other.filter(|other| *other < *key);
-        if let Some(older) = &older {
+        if let Some(older) = other.filter(|other| *other < *key) {
             *key = older.clone();
-        }
-        // Logins must not fail while a slow disk stores the key.
-        self.combined.store(combine(&self.stored, &key.secret));
-        if let Some(older) = older
-            && let Err(error) = store(file.clone(), older).await
-        {
-            tracing::warn!(file = %file.display(), %error, "failed to store the cluster's token key");
+            // Logins must not fail while a slow disk stores the key.
+            self.combined.store(combine(&self.stored, &key.secret));
+            if let Err(error) = store(file.clone(), older).await {
+                tracing::warn!(file = %file.display(), %error, "failed to store the cluster's token key");
+            }
         }
         Some(key.clone())
     }
@@ -127,11 +123,11 @@ mod tests {
     async fn oldest_key_is_adopted_and_survives_a_restart() {
         let directory = tempfile::tempdir().unwrap();
         let file = directory.path().join("fast.key");
-        let own = TokenKey::generated(STORED, &file, None).unwrap();
+        let own = TokenKey::generated(STORED, &file).unwrap();
         own.share(key(2_000, "older")).await;
         own.share(key(3_000, "newer")).await;
         assert!(uses(&own, "older"));
-        let restarted = TokenKey::generated(STORED, &file, None).unwrap();
+        let restarted = TokenKey::generated(STORED, &file).unwrap();
         assert!(uses(&restarted, "older"));
         assert!(restarted.share(None).await == key(2_000, "older"));
     }
@@ -139,20 +135,9 @@ mod tests {
     #[tokio::test]
     async fn adopted_key_is_used_before_it_is_stored() {
         let directory = tempfile::tempdir().unwrap();
-        let own = TokenKey::generated(STORED, &directory.path().join("fast.key"), None).unwrap();
+        let own = TokenKey::generated(STORED, &directory.path().join("fast.key")).unwrap();
         own.share(key(2_000, "older")).now_or_never();
         assert!(uses(&own, "older"));
-    }
-
-    #[tokio::test]
-    async fn former_secret_is_used_until_the_key_is_shared() {
-        let directory = tempfile::tempdir().unwrap();
-        let file = directory.path().join("fast.key");
-        let own = TokenKey::generated(STORED, &file, Some("cookie")).unwrap();
-        assert!(uses(&own, "cookie"));
-        let shared = own.share(None).await.unwrap();
-        assert_ne!(shared.secret, "cookie");
-        assert!(uses(&own, &shared.secret));
     }
 
     #[tokio::test]

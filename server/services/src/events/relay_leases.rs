@@ -79,10 +79,7 @@ impl Events {
     async fn acquire_any(&self, may_help_from: Instant) -> Result<Option<Lease>, StoreError> {
         let main = self.acquire(Job::Outbox).await?;
         let would_help = main.is_none() && self.has_backlog() && may_help_from <= Instant::now();
-        if let Some(shards) = self.store.outbox_shards()
-            && would_help
-            && shards.can_be_shared().await?
-        {
+        if would_help && self.store.outbox_shards().is_some() {
             for job in &Job::OUTBOX_SHARDS[1..] {
                 if let Some(lease) = self.acquire(*job).await? {
                     return Ok(Some(lease));

@@ -9,7 +9,7 @@ use meerkat_base::future::Fut;
 use meerkat_base::task::Task;
 use meerkat_base::time::Millis;
 use meerkat_storage::authenticator::{Listing, SkipReason};
-use meerkat_storage::{AccountNumber, AccountPager, Capability, CapabilityError, StoreError};
+use meerkat_storage::{AccountNumber, AccountPager, StoreError};
 use serde::{Deserialize, Serialize};
 use tokio::time::timeout;
 use xmpp_core::BareJid;
@@ -112,9 +112,6 @@ pub enum SyncError {
         /// All bound accounts.
         bound: usize,
     },
-    /// The upgrade is not known to be finished.
-    #[error(transparent)]
-    Capability(#[from] CapabilityError),
     /// An account could not be created.
     #[error(transparent)]
     Account(#[from] AccountError),
@@ -149,10 +146,6 @@ impl Groups {
             let is_dry_run = mode == SyncMode::DryRun;
             let unsupported = || SyncError::NoDirectory(domain.to_owned());
             let listing = accounts.list_directory(domain).ok_or_else(unsupported)?;
-            if !is_dry_run {
-                let router = self.router()?;
-                router.capabilities().require(Capability::Groups).await?;
-            }
             let read_at = self.router()?.now();
             let read = async { (self.synchronizing.lock().await, listing.await) };
             let run = async {

@@ -21,9 +21,7 @@ use meerkat_router::Router;
 use meerkat_router::reach::ReachPolicy;
 use meerkat_router::shared::{Mirror, MirrorSource, Table};
 use meerkat_storage::authenticator::MAX_GROUP_MEMBERS as MAX_MEMBERS;
-use meerkat_storage::{
-    Account, AccountNumber, Capability, CapabilityError, Store, StoreError, Write,
-};
+use meerkat_storage::{Account, AccountNumber, Store, StoreError, Write};
 use meerkat_telemetry::limit::LimitKind;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -39,8 +37,7 @@ pub use merge::Merged;
 pub use record::{ContactSource, DomainGroups, Group, GroupRoom, Members, RESERVED};
 
 /// The groups of each domain.
-pub static GROUPS: Table<DomainGroups> =
-    Table::new("groups", "domain groups").requires(Capability::Groups);
+pub static GROUPS: Table<DomainGroups> = Table::new("groups", "domain groups");
 static APPLIED: Table<AppliedGroups> = Table::new("groups", "applied groups");
 static SYNC_STATUS: Table<SyncStatus> = Table::new("groups", "directory status");
 /// The limit for the groups that commands create.
@@ -115,9 +112,6 @@ pub enum GroupError {
     /// The change would exceed a fixed limit.
     #[error("a domain may have {MAX_GROUPS} groups, each with {MAX_MEMBERS} listed members")]
     TooLarge,
-    /// The upgrade is not known to be finished.
-    #[error(transparent)]
-    Capability(#[from] CapabilityError),
     /// The store failed.
     #[error(transparent)]
     Store(#[from] StoreError),
@@ -185,11 +179,6 @@ impl Groups {
         name: &str,
         group: &Group,
     ) -> Result<(), GroupError> {
-        let router = self.router()?;
-        router.capabilities().require(Capability::Groups).await?;
-        if group.invited {
-            (router.capabilities().require(Capability::InvitedGroups)).await?;
-        }
         let accounts = self.store.count_accounts(domain).await?;
         self.insert(&mut self.read(domain).await?, name, group, accounts)
     }
@@ -218,8 +207,6 @@ impl Groups {
 
     /// Renames a group in one write, so that its members are never without its reach level.
     pub async fn rename(&self, domain: &str, name: &str, new: &str) -> Result<Group, GroupError> {
-        let router = self.router()?;
-        (router.capabilities().require(Capability::GroupRenames)).await?;
         if !is_group_name(new) {
             return Err(GroupError::BadName);
         }

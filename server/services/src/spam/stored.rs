@@ -9,15 +9,14 @@ use meerkat_base::time::Millis;
 use meerkat_config::SpamList;
 use meerkat_router::Router;
 use meerkat_router::shared::Table;
-use meerkat_storage::{Capability, StoreError};
+use meerkat_storage::StoreError;
 use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
 
 use super::entries::{Entry, ListError, MAX_ENTRIES, entry_of};
 
 /// The operator's list, by JID.
-static OWN: Table<OwnEntry> =
-    Table::new("spam", "own spam entry").requires(Capability::OwnSpamList);
+static OWN: Table<OwnEntry> = Table::new("spam", "own spam entry");
 /// The entries of the services' lists, by `KEY SHARD`: big-endian numbers in base64.
 static SHARDS: Table<String> = Table::new("spam", "spam list");
 /// The state of each list, by its key.

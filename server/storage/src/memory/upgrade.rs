@@ -3,14 +3,14 @@
 use tokio::time::Instant;
 
 use super::MemoryStore;
-use crate::schema::DatabaseClient;
+use crate::schema::{DatabaseClient, OLDEST};
 use crate::*;
 
-/// The schema version before the simulated upgrade. The one after it has every capability.
-const EARLIER: u32 = 9;
+/// The schema version after the simulated upgrade, which has every capability.
+const NEWEST: u32 = u32::MAX;
 
 impl MemoryStore {
-    /// Simulates a database of an earlier release whose migration is prepared but not finished.
+    /// Simulates a database of the previous release whose migration is prepared but not finished.
     pub fn begin_upgrade(&self) {
         self.state.lock().prepared = Some(Instant::now());
     }
@@ -23,7 +23,7 @@ impl Upgrade for MemoryStore {
             let client = |(id, checks): (&WriterId, &u64)| DatabaseClient {
                 id: *id,
                 name: format!("host-{}", id.0),
-                knows: EARLIER,
+                knows: OLDEST,
                 seen: *checks,
             };
             Ok(state.health_checks.iter().map(client).collect())
@@ -32,12 +32,10 @@ impl Upgrade for MemoryStore {
 
     fn schema<'a>(&'a self) -> StoreFut<'a, SchemaStatus> {
         self.read(|state| {
-            let needed = Capability::ALL.iter().map(|it| it.schema_version());
-            let newest = needed.fold(EARLIER, u32::max);
             Ok(SchemaStatus {
-                version: state.prepared.map_or(newest, |_| EARLIER),
-                prepared: newest,
-                newest,
+                version: state.prepared.map_or(NEWEST, |_| OLDEST),
+                prepared: NEWEST,
+                newest: NEWEST,
             })
         })
     }

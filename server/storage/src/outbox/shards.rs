@@ -49,8 +49,6 @@ fn hash(jid: &str) -> u32 {
 
 /// The outbox of a store that several nodes share.
 pub trait ShardedOutbox: Send + Sync {
-    /// Returns true if all nodes support shards, so that the leases of the shards may be taken.
-    fn can_be_shared<'a>(&'a self) -> StoreFut<'a, bool>;
     /// Returns the oldest rows that the holder of `job` must publish, each with the shards to
     /// publish. The limits are those of [`Outbox::outbox`](super::Outbox::outbox).
     ///

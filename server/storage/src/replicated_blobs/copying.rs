@@ -7,7 +7,7 @@ use tokio::time::timeout;
 
 use super::ReplicatedBlobs;
 use super::hedging::{PATIENCE, ask_any};
-use super::wire::{BLOCK_BYTES, FOUND, INVALID, Request};
+use super::wire::{BLOCK_BYTES, FOUND, Request};
 use crate::replica::PeerService::Uploads;
 use crate::{BlobName, StoreError};
 
@@ -116,35 +116,13 @@ impl ReplicatedBlobs {
         let found = if node == self.own {
             self.disk.has(blobs.to_vec()).await?
         } else {
-            self.ask_for(node, blobs).await?
+            let request = Request::Has(blobs.to_vec()).encode();
+            let found = self.calls.call(node, Uploads, request, QUERY_TIMEOUT);
+            found.await?.iter().map(|byte| *byte == FOUND).collect()
         };
         let mut found = found.into_iter();
         let mut lacking = blobs.to_vec();
         lacking.retain(|_| found.next() != Some(true));
         Ok(lacking)
-    }
-
-    async fn ask_for(
-        &self,
-        node: NodeId,
-        blobs: &[(BlobName, u64)],
-    ) -> Result<Vec<bool>, StoreError> {
-        let request = Request::Has(blobs.to_vec()).encode();
-        match self.calls.call(node, Uploads, request, QUERY_TIMEOUT).await {
-            Ok(found) => return Ok(found.iter().map(|byte| *byte == FOUND).collect()),
-            Err(error) if error.reason().ends_with(INVALID) => {}
-            Err(error) => return Err(error),
-        }
-        // A node of an earlier release shows that it has a blob by returning its last byte.
-        let mut found = Vec::new();
-        for (name, size) in blobs {
-            let request = Request::Read(name.clone(), size.saturating_sub(1)..*size).encode();
-            let block = self
-                .calls
-                .call(node, Uploads, request, QUERY_TIMEOUT)
-                .await?;
-            found.push(!block.is_empty());
-        }
-        Ok(found)
     }
 }

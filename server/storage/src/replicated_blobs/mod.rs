@@ -205,7 +205,9 @@ impl PeerCallHandler for ReplicatedBlobs {
                     let found = self.disk.has(blobs).await?;
                     Ok(found.into_iter().map(u8::from).collect::<Bytes>())
                 }
-                None => Err(StoreError::Unavailable(wire::INVALID.to_owned())),
+                None => Err(StoreError::Unavailable(
+                    "invalid request for an upload".to_owned(),
+                )),
             }
         })
     }

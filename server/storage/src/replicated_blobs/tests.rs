@@ -106,19 +106,6 @@ impl TestNode {
     }
 }
 
-/// Answers like a release that does not know `Request::Has`.
-struct EarlierRelease(Arc<ReplicatedBlobs>);
-
-impl PeerCallHandler for EarlierRelease {
-    fn answer(self: Arc<Self>, request: Bytes) -> StoreFut<'static, Bytes> {
-        if request.starts_with(b"H") {
-            let reason = "meerkat@old: invalid request for an upload".to_owned();
-            return Box::pin(std::future::ready(Err(StoreError::Unavailable(reason))));
-        }
-        self.0.clone().answer(request)
-    }
-}
-
 /// A node that has lost its network, and still counts as up.
 struct Unplugged;
 
@@ -376,8 +363,6 @@ async fn handover_copies_every_upload_to_all_remaining_nodes() {
         // No node has this one, so it is not lost by the departure.
         rows.add(&blob(PAGE + 2), 1).await;
         let [second, third] = [2, 3].map(|id| TestNode::start(&network, id));
-        let earlier: Arc<dyn PeerCallHandler> = Arc::new(EarlierRelease(third.blobs.clone()));
-        network.lock().insert(NodeId(3), Arc::downgrade(&earlier));
 
         let blobs = if is_leave {
             &first.blobs

@@ -17,8 +17,6 @@ use crate::BlobName;
 pub(super) const BLOCK_BYTES: u64 = 1 << 20;
 /// The first byte of a response that contains a block.
 pub(super) const FOUND: u8 = 1;
-/// The error for an unknown request. Releases without [`Request::Has`] send the same text.
-pub(super) const INVALID: &str = "invalid request for an upload";
 
 const READ: u8 = b'R';
 const FETCH: u8 = b'F';

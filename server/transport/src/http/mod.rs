@@ -56,7 +56,6 @@ use connection::TimeoutStream;
 pub use pages::admin::{AdminBackend, SiteAdministrator};
 pub use pages::{web_client_dir, web_client_page};
 pub use protection::{Protection, may_carry_admin_credentials};
-pub use response::NO_SCRIPTS;
 
 /// Limits for a request head: its size in bytes, and its number of headers.
 const HEADER_BYTES: usize = 16 << 10;

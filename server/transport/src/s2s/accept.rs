@@ -12,7 +12,6 @@ use meerkat_net::tls::PeerCertificate;
 use meerkat_net::xml_stream::{
     NEGOTIATION_TIMEOUT, RECEIVING_TIMEOUT, StreamEnd, XmlStream, set_tcp_timeout,
 };
-use meerkat_storage::Capability;
 use tokio::sync::OwnedSemaphorePermit;
 use tokio::time::{Instant, timeout_at};
 use xmpp_core::s2s::incoming::{Host, Incoming, Step};
@@ -98,10 +97,6 @@ impl S2s {
         match theirs {
             _ if is_disabled(ours) => error(HostGone, format!("{ours} is no longer served here")),
             _ if !router.is_ours(ours) => error(HostUnknown, format!("{ours} is not served here")),
-            _ if !router.capabilities().has(Capability::Federation) => error(
-                ResourceConstraint,
-                Capability::Federation.unavailable().to_string(),
-            ),
             Some(theirs)
                 if router.is_ours(theirs)
                     || is_disabled(theirs)

@@ -1,10 +1,9 @@
-//! The expiry of app passwords and browser sessions, and their beginning after an upgrade.
+//! The expiry of app passwords and browser sessions.
 
-use std::assert_matches;
 use std::time::Duration;
 
 use meerkat_base::time::DAY;
-use meerkat_services::access::sign_in::{COLLECTION, SignInError};
+use meerkat_services::access::sign_in::COLLECTION;
 use meerkat_storage::AccountNumber;
 use meerkat_storage::records::Collection;
 use tokio::time::{advance, sleep};
@@ -207,20 +206,6 @@ async fn browser_session_ends_after_twelve_hours() {
             organization.notified_phones().await.contains(&1),
         ];
         assert_eq!(seen, [is_valid; 5]);
-    }
-}
-
-#[tokio::test(start_paused = true)]
-async fn sign_in_waits_for_the_finished_upgrade() {
-    let mut organization = Box::pin(Organization::start(1)).await;
-    organization.server.store.begin_upgrade();
-    let restarted = Box::pin(organization.server.restart()).await;
-    restarted.expect("a restart");
-    for user in [User::Member, User::Local] {
-        assert_matches!(
-            organization.sign_in(0, user).await,
-            Err(SignInError::Upgrading)
-        );
     }
 }
 

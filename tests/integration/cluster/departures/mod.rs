@@ -6,7 +6,6 @@ mod statements;
 
 use std::sync::Arc;
 
-use cluster::wire::READS;
 use meerkat_base::time::Clock;
 use meerkat_storage::memory::MemoryStore;
 use meerkat_storage::{Store, StoreError};
@@ -19,19 +18,19 @@ const JULIET: &str = "juliet@localhost";
 const NOTIFICATION: &str = "node='juliet'";
 
 /// Returns the nodes, and the survivor's handle on the store.
-async fn start(reads: u8) -> (Nodes, Arc<MemoryStore>) {
+async fn start() -> (Nodes, Arc<MemoryStore>) {
     let store = MemoryStore::new();
     let handles: Vec<_> = (0..NODES).map(|_| Arc::new(store.connect())).collect();
     let survivor = handles[1].clone();
     let stores = handles.into_iter().map(|store| store as Arc<dyn Store>);
-    let nodes = Nodes::start(stores.collect(), reads, Clock::runtime()).await;
+    let nodes = Nodes::start(stores.collect(), Clock::runtime()).await;
     (nodes, survivor)
 }
 
 /// Only a read of the store can find the two messages.
 #[tokio::test(start_paused = true)]
 async fn the_queues_are_checked_after_a_crash_but_not_after_an_orderly_stop() {
-    let (nodes, _) = start(READS).await;
+    let (nodes, _) = start().await;
     let (romeo, service) = (nodes.log_in(ROMEO).await, nodes.push_service().await);
     nodes.save_unannounced(romeo.account, ROMEO).await;
     let juliet = nodes.create_with_push("juliet").await;
@@ -51,7 +50,7 @@ async fn the_queues_are_checked_after_a_crash_but_not_after_an_orderly_stop() {
 
 #[tokio::test(start_paused = true)]
 async fn a_stop_with_an_unforwarded_message_counts_as_a_crash() {
-    let (nodes, _) = start(READS).await;
+    let (nodes, _) = start().await;
     let romeo = nodes.log_in(ROMEO).await;
     sleep(SETTLED).await;
     nodes.cluster.network.fill(id(4), id(1), true);
@@ -62,20 +61,8 @@ async fn a_stop_with_an_unforwarded_message_counts_as_a_crash() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_stop_counts_as_a_crash_until_the_upgrade_is_finished() {
-    let (nodes, _) = start(3).await;
-    let (romeo, service) = (nodes.log_in(ROMEO).await, nodes.push_service().await);
-    nodes.save_unannounced(romeo.account, ROMEO).await;
-    let juliet = nodes.create_with_push("juliet").await;
-    nodes.save_unannounced(juliet, JULIET).await;
-    nodes.stop(4).await;
-    receives(&romeo, "hello").await;
-    receives(&service, NOTIFICATION).await;
-}
-
-#[tokio::test(start_paused = true)]
 async fn a_stopping_node_hands_over_its_pending_notifications() {
-    let (nodes, _) = start(READS).await;
+    let (nodes, _) = start().await;
     let (romeo, service) = (nodes.log_in(ROMEO).await, nodes.push_service().await);
     nodes.save_unannounced(romeo.account, ROMEO).await;
     nodes.create_with_push("juliet").await;
@@ -92,7 +79,7 @@ async fn a_stopping_node_hands_over_its_pending_notifications() {
 
 #[tokio::test(start_paused = true)]
 async fn a_failed_check_falls_back_to_reading_every_backlog() {
-    let (nodes, store) = start(READS).await;
+    let (nodes, store) = start().await;
     let romeo = nodes.log_in(ROMEO).await;
     nodes.save_unannounced(romeo.account, ROMEO).await;
     store.fail_reads(StoreError::Unavailable("no connection".to_owned()));
@@ -107,7 +94,7 @@ async fn a_failed_check_falls_back_to_reading_every_backlog() {
 /// The first node has been up the longest, so the scan for lost notifications is its task.
 #[tokio::test(start_paused = true)]
 async fn another_node_scans_if_the_scanning_node_crashes_too() {
-    let (nodes, _) = start(READS).await;
+    let (nodes, _) = start().await;
     let service = nodes.push_service().await;
     let juliet = nodes.create_with_push("juliet").await;
     nodes.save_unannounced(juliet, JULIET).await;
@@ -120,7 +107,7 @@ async fn another_node_scans_if_the_scanning_node_crashes_too() {
 /// The first node has announced its stop, but still counts as up when the last one has crashed.
 #[tokio::test(start_paused = true)]
 async fn another_node_scans_if_the_scanning_node_was_stopping() {
-    let (nodes, _) = start(READS).await;
+    let (nodes, _) = start().await;
     let service = nodes.push_service().await;
     let juliet = nodes.create_with_push("juliet").await;
     nodes.save_unannounced(juliet, JULIET).await;

@@ -34,13 +34,12 @@ pub struct Nodes {
 }
 
 impl Nodes {
-    /// Starts a node on each store, in a cluster of the version `reads`.
-    pub async fn start(stores: Vec<Arc<dyn Store>>, reads: u8, clock: Clock) -> Nodes {
+    /// Starts a node on each store.
+    pub async fn start(stores: Vec<Arc<dyn Store>>, clock: Clock) -> Nodes {
         // Fails harmlessly if another test has installed the provider.
         let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
         let folder = TempDir::new().expect("a temporary directory");
         let mut cluster = InProcessCluster::default();
-        cluster.reads = reads;
         let mut nodes = Vec::new();
         for store in stores {
             let parts = cluster.next().await.expect("a member");

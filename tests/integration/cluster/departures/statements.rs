@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use cluster::wire::READS;
 use futures_util::future::join_all;
 use meerkat_backends::postgres::{Options, Postgres};
 use meerkat_base::time::Clock;
@@ -56,7 +55,7 @@ async fn queue_reads(sessions: i32) -> QueueReads {
         let store = Postgres::open(Options::new(&url).expect("a URL")).await;
         stores.push(Arc::new(store.expect("opens")));
     }
-    let nodes = Nodes::start(stores, READS, Clock::System).await;
+    let nodes = Nodes::start(stores, Clock::System).await;
     let (romeo, service) = (nodes.log_in(ROMEO).await, nodes.push_service().await);
     let juliet = nodes.create_with_push("juliet").await;
     let create = sqlx::query_as(CREATE).bind(sessions).bind(juliet.0 as i64);

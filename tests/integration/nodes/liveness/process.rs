@@ -5,7 +5,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use cluster::transport::{MemoryMessageSender, MemoryNetwork};
-use cluster::wire::READS;
 use cluster::{
     EncodedMessage, Member, MemberParts, MemoryDisk, MessageReceiver, MessageSender, NodeId,
 };
@@ -66,7 +65,7 @@ impl Machine {
         let parts = MemberParts {
             sender: Arc::new(MortalSender(network.message_sender(id), is_dead.clone())),
             seed: self.starts * 100 + u64::from(id.0),
-            ..members::parts(network, id, disk, start, READS, &arrivals)
+            ..members::parts(network, id, disk, start, &arrivals)
         };
         network.forget_stalls(id);
         let member = network.stalls_of(id).scope(Member::start(parts)).await;

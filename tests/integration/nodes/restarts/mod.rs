@@ -6,7 +6,6 @@ mod wake_ups;
 use std::path::Path;
 use std::sync::Arc;
 
-use cluster::wire::READS;
 use meerkat_config::Config;
 use meerkat_node::Node;
 use meerkat_router::session::Session;
@@ -37,19 +36,12 @@ fn configure(config: &mut Config) {
 
 /// Starts three nodes with their background jobs.
 async fn start(change: impl Fn(&mut Config)) -> Servers {
-    start_with_version(READS, &change).await
-}
-
-async fn start_with_version(reads: u8, change: &dyn Fn(&mut Config)) -> Servers {
     let configure = |config: &mut Config| {
         configure(config);
         change(config);
     };
     // A node closes its handle when it stops.
-    let servers = Servers::start(3, &configure, &|store| Arc::new(store.connect()), &|_| {
-        reads
-    })
-    .await;
+    let servers = Servers::on(3, configure, |store| Arc::new(store.connect())).await;
     for node in &servers.nodes {
         node.listen().expect("its jobs start");
     }

@@ -11,7 +11,7 @@ use xmpp_core::{Kind, Stanza};
 
 use super::{
     Servers, bare, configure, enable_push, join, notified, pause, put_to_sleep, say, start,
-    start_again, start_with_version,
+    start_again,
 };
 
 /// Longer than the time that apps get to log in again by themselves.
@@ -59,22 +59,6 @@ async fn standalone_server_wakes_its_sleeping_phones_when_it_is_back() {
         pause(WAKE_DELAY).await;
         assert_eq!(notified(&mut service).await, expected);
     }
-}
-
-#[tokio::test(start_paused = true)]
-async fn phones_are_woken_instead_of_moved_until_the_upgrade_is_finished() {
-    let servers = start_with_version(6, &|_| {}).await;
-    let node = &servers.nodes[2];
-    let (mut service, _) = servers.log_in(0, "service", "push").await;
-    put_to_sleep(&servers, 2, "juliet").await;
-    let began = Instant::now();
-    node.stop().await;
-    assert!(
-        began.elapsed() < Duration::from_secs(6),
-        "{:?}",
-        began.elapsed()
-    );
-    assert_eq!(notified(&mut service).await, ["juliet silently"]);
 }
 
 #[tokio::test(start_paused = true)]

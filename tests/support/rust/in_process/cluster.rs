@@ -16,8 +16,6 @@ const TIMEOUT: Duration = Duration::from_secs(20);
 
 pub struct InProcessCluster {
     pub network: MemoryNetwork,
-    /// The newest cluster version that the members started from now on can read.
-    pub reads: u8,
     /// The disk of each member, in the order of their start.
     pub disks: Vec<MemoryDisk>,
     members: Vec<Arc<Member>>,
@@ -31,7 +29,6 @@ impl Default for InProcessCluster {
     fn default() -> InProcessCluster {
         InProcessCluster {
             network: MemoryNetwork::new(1, NetworkConditions::reliable()),
-            reads: cluster::wire::READS,
             disks: Vec::new(),
             members: Vec::new(),
             start: 1_000_000,
@@ -76,7 +73,7 @@ impl InProcessCluster {
         let id = NodeId(index as u32 + 1);
         let arrivals = Arc::new(PeerReceiver::default());
         let disk = self.disks[index].clone();
-        let starting = members::start(&self.network, id, disk, self.start, self.reads, &arrivals);
+        let starting = members::start(&self.network, id, disk, self.start, &arrivals);
         let member = self.network.stalls_of(id).scope(starting).await;
         let member = member.map_err(|error| error.to_string())?;
         let counting = Arc::new(CountingReceiver {

@@ -11,17 +11,16 @@ use cluster::{
 };
 use meerkat_router::peers::{PeerReceiver, on_server_runtime};
 
-/// Starts a member that reads cluster versions up to `reads`. `start` must grow with each restart
-/// on the same disk. The caller connects `receiver` to the network.
+/// Starts a member. `start` must grow with each restart on the same disk. The caller connects
+/// `receiver` to the network.
 pub async fn start(
     network: &MemoryNetwork,
     id: NodeId,
     disk: MemoryDisk,
     start: u64,
-    reads: u8,
     receiver: &Arc<PeerReceiver>,
 ) -> Result<Arc<Member>, StartError> {
-    let parts = parts(network, id, disk, start, reads, receiver);
+    let parts = parts(network, id, disk, start, receiver);
     let member = Arc::new(Member::start(parts).await?);
     network.attach(id, &member.answers());
     Ok(member)
@@ -33,7 +32,6 @@ pub fn parts(
     id: NodeId,
     disk: MemoryDisk,
     start: u64,
-    reads: u8,
     receiver: &Arc<PeerReceiver>,
 ) -> MemberParts {
     MemberParts {
@@ -48,7 +46,7 @@ pub fn parts(
         settings: Settings::default(),
         seed: u64::from(id.0),
         start,
-        table: Arc::new(SessionTable::seeded(1).supporting(reads..=reads)),
+        table: Arc::new(SessionTable::seeded(1)),
         events: on_server_runtime(receiver.clone()),
     }
 }

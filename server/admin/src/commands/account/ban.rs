@@ -2,7 +2,6 @@
 
 use meerkat_base::time::Millis;
 use meerkat_services::accounts::{AccountBan, AccountError};
-use meerkat_storage::Capability;
 use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
 
@@ -44,9 +43,6 @@ display_fields!(BanStatus: message);
 pub(crate) async fn ban(admin: &Admin, arguments: BanUser) -> Result<NewBan, Refusal> {
     let jid = args::account(&arguments.user)?;
     let until = end_after(admin, arguments.seconds)?;
-    if until.is_some() {
-        admin.require(Capability::TimedBans).await?;
-    }
     account_lookup::provision(admin, &jid.jid()).await?;
     let access = &admin.node.access;
     access.ban_until(&jid, &arguments.reason, until).await?;

@@ -122,7 +122,7 @@ pub(super) async fn recover(
     let random = random_id();
     let password = match (is_external, &arguments.password) {
         _ if arguments.reset_link => {
-            invite::check_reset(admin, &jid).await?;
+            invite::check_reset(admin, &jid)?;
             Some(random.as_str())
         }
         (true, None) => None,
@@ -257,13 +257,7 @@ fn not_ended(admin: &Admin, recovery: &Recovery, is_external: bool) -> Vec<Strin
                 .to_owned(),
         );
     }
-    if !recovery.is_recorded {
-        lines.push(
-            "Unfinished logins, and sessions on unreachable nodes: finish the upgrade (`db \
-             status`), and recover the account again"
-                .to_owned(),
-        );
-    } else if unreachable > 0 {
+    if unreachable > 0 {
         lines.push(format!(
             "{} on an unreachable node, which closes them when it returns",
             counted(unreachable, "session")

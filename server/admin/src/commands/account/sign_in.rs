@@ -4,7 +4,6 @@
 use meerkat_base::time::{DAY, Millis};
 use meerkat_services::access::sign_in::SignInError;
 use meerkat_services::accounts::bindings::Reopened;
-use meerkat_storage::Capability;
 use serde::{Deserialize, Serialize};
 use xmpp_core::{BareJid, date};
 
@@ -137,7 +136,6 @@ pub(super) async fn rebind(admin: &Admin, arguments: RebindUsers) -> Result<Rebo
 fn refusal(subject: impl std::fmt::Display, error: SignInError) -> Refusal {
     match error {
         SignInError::Account(error) => error.into(),
-        SignInError::Upgrading => Capability::SingleSignOn.unavailable().into(),
         _ => Refusal::new(Code::NotAllowed, format!("{subject}: {error}")),
     }
 }

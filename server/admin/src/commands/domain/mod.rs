@@ -14,7 +14,6 @@ use meerkat_node::Node;
 use meerkat_services::domains::{
     ADMIN_SECRETS, DOMAINS, DomainState, SealedPair, StoredDomain, StoredDomains,
 };
-use meerkat_storage::Capability;
 use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
 
@@ -403,8 +402,6 @@ async fn store(
     mut stored: StoredDomain,
     outcome: &str,
 ) -> Result<StoredChange, Refusal> {
-    let capabilities = node.router.capabilities();
-    capabilities.require(Capability::DynamicDomains).await?;
     stored.changed = node.router.now();
     DOMAINS.replace(&node.router, name, Some(&stored)).await?;
     let mut message = format!("The domain {name} {outcome}");

@@ -307,7 +307,6 @@ impl From<GroupError> for Refusal {
             GroupError::Exists(_) => Code::Exists,
             GroupError::Missing(_) | GroupError::NoMember(..) => Code::NotFound,
             GroupError::TooManyContacts { .. } | GroupError::TooLarge => Code::Limit,
-            GroupError::Capability(error) => return error.into(),
             GroupError::Store(error) => return error.into(),
         };
         Refusal::new(code, error.to_string())

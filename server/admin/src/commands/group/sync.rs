@@ -91,7 +91,6 @@ impl From<SyncError> for Refusal {
             | SyncError::OtherDirectory { .. } => Code::NotAllowed,
             SyncError::Directory(_) | SyncError::Timeout => Code::Unavailable,
             SyncError::TooManyGroups => Code::Limit,
-            SyncError::Capability(error) => return error.into(),
             SyncError::Account(error) => return error.into(),
             SyncError::Store(error) => return error.into(),
         };

@@ -7,7 +7,6 @@ use std::fmt;
 
 use meerkat_services::groups::GroupError;
 use meerkat_services::invites::InviteLink;
-use meerkat_storage::Capability;
 use meerkat_storage::invites::Invite;
 use serde::{Deserialize, Serialize};
 use xmpp_core::BareJid;
@@ -271,13 +270,10 @@ async fn find_interrupted(admin: &Admin, wanted: &Invite) -> Result<Option<NewIn
 }
 
 /// Fails if the account cannot get a password reset link.
-pub(super) async fn check_reset(admin: &Admin, account: &BareJid) -> Result<(), Refusal> {
+pub(super) fn check_reset(admin: &Admin, account: &BareJid) -> Result<(), Refusal> {
     args::served_domain(admin, account.domain())?;
-    let checked = admin.node.invites.check_reset(account).await;
-    checked.map_err(|error| match Refusal::from_service(error) {
-        refusal if refusal.is_temporary() => refusal,
-        refusal => Refusal::new(Code::NotAllowed, refusal.message),
-    })
+    let checked = admin.node.invites.check_reset(account);
+    checked.map_err(|error| Refusal::new(Code::NotAllowed, Refusal::from_service(error).message))
 }
 
 pub(super) async fn reset_password(
@@ -285,7 +281,7 @@ pub(super) async fn reset_password(
     user: &str,
     with_qr: bool,
 ) -> Result<NewInvite, Refusal> {
-    check_reset(admin, &args::account(user)?).await?;
+    check_reset(admin, &args::account(user)?)?;
     let account = args::find_account(admin, user).await?;
     let invites = &admin.node.invites;
     let credential = admin.api_credential().await?;
@@ -325,15 +321,11 @@ async fn group_ids(
         return Ok(ids);
     }
     let all = admin.node.groups.read(domain).await?.groups;
-    // An earlier release fails to add an account to a group of everyone.
-    let capabilities = admin.node.router.capabilities();
-    let omits_everyone = !capabilities.check(Capability::GroupRenames).await?;
     for name in names {
-        match all.get(&name) {
-            None => return Err(GroupError::Missing(name).into()),
-            Some(group) if group.everyone && omits_everyone => {}
-            Some(group) => _ = ids.insert(name, group.id),
-        }
+        let Some(group) = all.get(&name) else {
+            return Err(GroupError::Missing(name).into());
+        };
+        ids.insert(name, group.id);
     }
     Ok(ids)
 }

@@ -95,14 +95,14 @@ pub enum MucCommand {
     /// Only the affiliations change. To notify a new member, use `muc inviteUser`.
     ///
     /// A failed item does not stop the others, and the HTTP status is still 200, so check the
-    /// `code` of each result. In a cluster, the command needs a finished upgrade.
+    /// `code` of each result.
     AddMembers(MemberBatch),
     /// Remove members, and print the result for each. Exit code: 1 if any failed
     ///
     /// An owner cannot be removed. A removed member can stay in a room that is not members-only.
     ///
     /// A failed item does not stop the others, and the HTTP status is still 200, so check the
-    /// `code` of each result. In a cluster, the command needs a finished upgrade.
+    /// `code` of each result.
     RemoveMembers(MemberBatch),
     /// Hand a room over to a member, who becomes its only owner
     TransferOwnership(RoomUser),

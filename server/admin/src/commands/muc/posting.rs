@@ -1,7 +1,6 @@
 //! Sends a command's message to a MUC or MUC Light room, with an ID and the idempotency key.
 
 use meerkat_modules::muc::author::Author;
-use meerkat_storage::Capability;
 use serde::{Deserialize, Serialize};
 use xmpp_core::{Jid, Stanza, Type};
 
@@ -86,18 +85,9 @@ impl Target<'_> {
             return Err(Refusal::new(Code::BadRequest, "body must not be empty"));
         }
         let message = self.groupchat(&self.jid.jid(), content).await?;
-        let message = self.signed(message, Author::room(&self.jid))?;
+        let message = message.with_child(&Author::room(&self.jid).into_element());
         self.post(Poster::Operator(self.jid.jid()), message, "sent")
             .await
-    }
-
-    /// Makes the room publish an operator's message under the name of `author`.
-    pub fn signed(&self, message: Stanza, author: Author) -> Result<Stanza, Refusal> {
-        let router = &self.admin.node.router;
-        if !router.capabilities().has(Capability::RoomAuthors) {
-            return Err(Capability::RoomAuthors.unavailable().into());
-        }
-        Ok(message.with_child(&author.into_element()))
     }
 
     /// Returns the result of a send, with a new ID for its message.

@@ -53,14 +53,14 @@ pub enum MucLightCommand {
     /// Add members, and print the result for each. Exit code: 1 if any failed
     ///
     /// A failed item does not stop the others, and the HTTP status is still 200, so check the
-    /// `code` of each result. In a cluster, the command needs a finished upgrade.
+    /// `code` of each result.
     AddMembers(MemberBatch),
     /// Remove members, and print the result for each. Exit code: 1 if any failed
     ///
     /// An owner cannot be removed. Use `transferOwnership` first.
     ///
     /// A failed item does not stop the others, and the HTTP status is still 200, so check the
-    /// `code` of each result. In a cluster, the command needs a finished upgrade.
+    /// `code` of each result.
     RemoveMembers(MemberBatch),
     /// Hand a room over to a member, who becomes its only owner
     TransferOwnership(RoomUser),

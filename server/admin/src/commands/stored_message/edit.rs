@@ -51,7 +51,7 @@ pub(super) async fn edit(
     let mut correction = correction(&message, &body)?.with_id(&result.id);
     if let Some((room, author)) = archive.room().zip(Author::of(&original.stanza)) {
         let poster = Poster::Operator(original.sender.clone());
-        let correction = room.signed(correction, author)?;
+        let correction = correction.with_child(&author.into_element());
         room.post_with_result(poster, correction, &result).await?;
         return Ok(result);
     }

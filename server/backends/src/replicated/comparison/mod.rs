@@ -21,7 +21,7 @@ use std::sync::Arc;
 use cluster::{ClusterStatus, NodeId};
 use meerkat_storage::comparison::{Comparison, ScanSpeed};
 use meerkat_storage::replica::{PeerCallHandler, PeerService, Replica, ReplicaParts};
-use meerkat_storage::{Capability, Store, StoreError, Write};
+use meerkat_storage::{Store, StoreError, Write};
 
 use super::{ReplicatedStore, since_epoch};
 use crate::sqlite::replica::entry::ReplicatedChange;
@@ -62,10 +62,6 @@ impl ReplicatedStore {
                 equal: names(&status),
                 ..Comparison::default()
             });
-        }
-        if !Capability::CopyComparisons.is_in_cluster_version(status.version) {
-            let reason = Capability::CopyComparisons.unavailable().to_string();
-            return Ok(Comparison::impossible(names(&status), &reason));
         }
         self.commit_marker(cluster).await?;
         // Another node's later marker serves as well.

@@ -3,10 +3,11 @@
 
 use std::time::Duration;
 
+use cluster::wire::HASHED;
 use meerkat_base::task::job;
+use meerkat_storage::StoreError;
 use meerkat_storage::comparison::ScanSpeed;
 use meerkat_storage::replica::{Replica, ReplicaParts};
-use meerkat_storage::{Capability, StoreError};
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 use xmpp_core::backoff::Backoff;
@@ -37,11 +38,11 @@ pub(super) async fn until_divergence(store: &ReplicatedStore, cluster: &ReplicaP
     // The markers that were replayed until now are too old.
     let mut markers = store.scans.latest.subscribe();
     let status = log.cluster_status();
-    let can_compare = |version| Capability::CopyComparisons.is_in_cluster_version(version);
-    if !can_compare(status.version) || status.nodes.len() == 1 {
+    // Markers need a cluster version that the members raise only once they have started.
+    if status.version < HASHED || status.nodes.len() == 1 {
         log.mark_ready();
     }
-    while !can_compare(log.cluster_status().version) {
+    while log.cluster_status().version < HASHED {
         let mut next = store.scans.latest.subscribe();
         let _ = timeout(VERSION_POLL, next.changed()).await;
     }

@@ -16,8 +16,6 @@ use crate::sqlite::{Options, suffixed};
 pub use source::CopySource;
 
 const BLOCK_BYTES: usize = 1 << 20;
-/// Releases without [`CopyRequest::HasApplied`] answer it with the same text.
-const INVALID: &str = "invalid message about a database copy";
 
 /// The variants' order is the wire format.
 #[derive(Debug, Serialize, Deserialize)]
@@ -59,7 +57,7 @@ fn file_error(path: &Path, error: &std::io::Error) -> StoreError {
 }
 
 fn codec_error(error: impl std::fmt::Display) -> StoreError {
-    StoreError::Unavailable(format!("{INVALID}: {error}"))
+    StoreError::Unavailable(format!("invalid message about a database copy: {error}"))
 }
 
 #[cfg(test)]

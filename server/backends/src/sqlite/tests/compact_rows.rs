@@ -1,4 +1,4 @@
-//! Tests of read positions and attached notes, which earlier releases cannot read.
+//! Tests of read positions and attached notes.
 
 use std::assert_matches;
 
@@ -76,26 +76,20 @@ async fn read_positions_are_limited_and_survive_a_restore() {
 }
 
 #[tokio::test]
-async fn compact_rows_are_written_only_after_the_upgrade_is_finished() {
+async fn acknowledgements_and_read_positions_are_written_as_compact_rows() {
     let place = TestDir::new();
-    place.open().await.close().await;
-    place.sql("PRAGMA user_version = 19").await;
     let store = place.open().await;
     let romeo = account(&store, ROMEO).await;
     publish(&store, romeo, 0).await;
-    for compact_rows in [0, 1] {
-        let saved = save(&store, romeo, 0..1).await;
-        store.acknowledged(romeo, saved[0]);
-        save(&store, romeo, 1..2).await;
-        publish(&store, romeo, 0).await;
-        let attached = "SELECT count(*) FROM message WHERE length(owners) > 1";
-        assert_eq!(place.sql(attached).await, compact_rows);
-        assert_eq!(place.sql(POSITIONS).await, compact_rows);
-        store.flush().await.expect("flushes");
-        store.finish_schema(Finish::Now).await.expect("finishes");
-    }
+    let saved = save(&store, romeo, 0..1).await;
+    store.acknowledged(romeo, saved[0]);
+    save(&store, romeo, 1..2).await;
+    publish(&store, romeo, 0).await;
+    let attached = "SELECT count(*) FROM message WHERE length(owners) > 1";
+    assert_eq!(place.sql(attached).await, 1);
+    assert_eq!(place.sql(POSITIONS).await, 1);
     store.close().await;
-    assert_eq!(bodies(&place.open().await, romeo).await, [1, 1]);
+    assert_eq!(bodies(&place.open().await, romeo).await, [1]);
 }
 
 /// The reads select from a union of two tables, which SQLite must not materialize.

@@ -21,10 +21,10 @@ use crate::sqlite::open::Options;
 use crate::sqlite::outbox::{self, Events};
 use crate::sqlite::packed::Pair;
 use crate::sqlite::replica::{self, ReplicaState};
+use crate::sqlite::text;
 use crate::sqlite::unindexed_tail::Row;
 use crate::sqlite::wal::Wal;
 use crate::sqlite::write_state::WriteState;
-use crate::sqlite::{schema, text};
 
 /// The estimated WAL growth per maintenance slice. Entries go to pages all over the file.
 const SLICE_BYTES: usize = 512 << 10;
@@ -35,8 +35,6 @@ const LOGOUT_BYTES: usize = 2 << 10;
 /// limits of commits and slices also limit the statement journals and temporary tables.
 const SETTINGS: &str = "PRAGMA cache_size = -4000; PRAGMA temp_store = MEMORY";
 
-/// From this schema version on, every release that opens the file reads compact rows.
-const COMPACT_ROWS_SCHEMA: u32 = 20;
 /// The most acknowledgements that are attached to a message, and so take space as long as it does.
 const MAX_ATTACHED_ACKS: usize = 32;
 
@@ -158,9 +156,6 @@ impl Committer {
         }
         let mut removed = Vec::new();
         let mut rows = Vec::with_capacity(drafts().count() + 1);
-        let finishes_schema = changes
-            .iter()
-            .any(|change| matches!(change, Change::FinishSchema(_)));
 
         let outcomes = apply(
             &mut transaction,
@@ -184,9 +179,6 @@ impl Committer {
             [] => HashSet::new(),
             _ => self.write_logouts(&transaction, logouts)?,
         };
-        if finishes_schema {
-            select_row_format(&mut transaction, &self.options)?;
-        }
         append_events(&transaction, first, events.finish(), now)?;
         transaction.commit()?;
 
@@ -300,14 +292,7 @@ fn prepared(
 ) -> Result<Connection, SqliteError> {
     connection.script(SETTINGS)?;
     log.prepare_connection(&connection)?;
-    select_row_format(&mut connection, options)?;
+    // A replica follows the flag of each batch, so that old records have the same effect everywhere.
+    connection.writes_compact_rows = !options.is_replica;
     Ok(connection)
-}
-
-/// The nodes of a cluster finish a migration at different times, but must write the same rows, so a
-/// replica follows the flag of each batch.
-fn select_row_format(connection: &mut Connection, options: &Options) -> Result<(), SqliteError> {
-    connection.writes_compact_rows =
-        !options.is_replica && schema::read_status(connection)?.version >= COMPACT_ROWS_SCHEMA;
-    Ok(())
 }

@@ -8,7 +8,7 @@ use meerkat_router::account_cache::AccountInfo;
 use meerkat_router::account_cache::privacy::{COLLECTION, KEY, PrivacyLists};
 use meerkat_router::{Router, retry_later_error, stanza_error};
 use meerkat_storage::records::{decode, encode};
-use meerkat_storage::{Capability, SmallTableWrite, StoreError, Write};
+use meerkat_storage::{SmallTableWrite, StoreError, Write};
 use meerkat_telemetry::limit::LimitKind;
 use xmpp_core::{Jid, StanzaError};
 
@@ -78,13 +78,6 @@ async fn store(
         edit(&mut after)?;
         if after == before {
             return Ok(());
-        }
-        if expected.is_none() {
-            let is_available = router.capabilities().check(Capability::PrivacyLists).await;
-            if !is_available.map_err(failed)? {
-                let reason = Capability::PrivacyLists.unavailable().to_string();
-                return Err(retry_later_error().with_text(reason));
-            }
         }
         let old: BTreeSet<Jid> = blocked.into_iter().collect();
         let new = after.block_list();

@@ -7,7 +7,7 @@ use futures_util::future::try_join;
 use meerkat_base::time::Millis;
 use meerkat_storage::archive::{ArchiveEnds, PageEnd};
 use meerkat_storage::records::{decode, encode};
-use meerkat_storage::{AccountNumber, Capability, MessageId, StoreError};
+use meerkat_storage::{AccountNumber, MessageId, StoreError};
 use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_64;
 
@@ -187,10 +187,7 @@ impl Conversations<'_> {
     }
 
     pub(super) async fn store_room_summary(&self, summary: &RoomSummary) -> Result<(), StoreError> {
-        let capabilities = self.router.capabilities();
-        if summary.unsaved.justifies_writing(summary.rooms.len())
-            && capabilities.check(Capability::RoomSummaries).await?
-        {
+        if summary.unsaved.justifies_writing(summary.rooms.len()) {
             self.write_summary(KEY, summary, &summary.unsaved).await?;
         }
         Ok(())

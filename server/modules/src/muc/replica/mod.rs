@@ -477,7 +477,6 @@ impl Replica {
             && self.is_released
             && self.pending.is_empty()
             && self.followers.is_empty()
-            && self.router.peers().supports_targeting()
             && self
                 .members
                 .keys()

@@ -21,7 +21,7 @@ impl Room {
         record: &RoomRecord,
         members: &[(BareJid, Member)],
     ) -> Vec<RoomEvent> {
-        if record.destroyed.is_some() || !self.rooms.has_events(&self.router) {
+        if record.destroyed.is_some() || !self.rooms.has_events() {
             return Vec::new();
         }
         let created = RoomChange::Created(self.settings(record));
@@ -34,7 +34,7 @@ impl Room {
         record: &RoomRecord,
         members: &[(BareJid, Member)],
     ) -> Vec<RoomEvent> {
-        if !self.exists() || !self.rooms.has_events(&self.router) {
+        if !self.exists() || !self.rooms.has_events() {
             return Vec::new();
         }
         let configured = self.configuration_change(record).into_iter();
@@ -47,7 +47,7 @@ impl Room {
         reason: Option<&str>,
         alternate: Option<&Jid>,
     ) -> Vec<RoomEvent> {
-        if !self.exists() || !self.rooms.has_events(&self.router) {
+        if !self.exists() || !self.rooms.has_events() {
             return Vec::new();
         }
         self.events([RoomChange::Destroyed { reason, alternate }])

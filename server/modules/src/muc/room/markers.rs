@@ -2,7 +2,6 @@
 //! the wait, because it must follow them.
 
 use meerkat_router::deferred_writes::is_receipt_or_marker;
-use meerkat_storage::Capability;
 
 use super::{Room, Tenure, message};
 use crate::muc::wire::{Action, Request};
@@ -19,7 +18,6 @@ impl Room {
             && self.requests.iter().all(|(_, request)| may_wait(request))
             && self.tenure == Tenure::Held
             && self.changed_remote_occupants.is_empty()
-            && self.router.capabilities().has(Capability::DeferredMarkers)
     }
 
     /// Receives further markers until the queued ones are due.

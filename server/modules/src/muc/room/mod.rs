@@ -52,7 +52,7 @@ use meerkat_config::Config;
 use meerkat_router::Router;
 use meerkat_services::archive::{ArchiveVersion, ReadStart};
 use meerkat_services::conversation::reference::FASTENING;
-use meerkat_storage::{AccountNumber, Capability, Fence};
+use meerkat_storage::{AccountNumber, Fence};
 use meerkat_telemetry::limit::LimitKind;
 use smallvec::SmallVec;
 use tokio::time::Instant;
@@ -333,12 +333,6 @@ impl Room {
         }
         let room = self.number();
         let sees_real_jids = self.record.config.non_anonymous || actor.is_moderator();
-        if !self.router.capabilities().has(Capability::ArchiveVersions) {
-            return Ok(Reply::Archive {
-                room,
-                sees_real_jids,
-            });
-        }
         Ok(Reply::VersionedArchive {
             room,
             sees_real_jids,

@@ -3,8 +3,7 @@
 //!
 //! A replica with occupants attaches again by itself, so a room that is not loaded has none, unless
 //! it has just moved or been released. A loading room therefore asks the other nodes for reports
-//! only within a minute of a change in the cluster or of the release of any room, or while an
-//! upgrade is unfinished.
+//! only within a minute of a change in the cluster or of the release of any room.
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -48,8 +48,8 @@ impl Room {
         self.post_message(message).await
     }
 
-    /// Returns the result of the search that a request brings along. A node of an earlier release
-    /// sends none.
+    /// Returns the result of the search that a request brings along. The server's own messages have
+    /// none.
     pub(super) async fn related_to(
         &self,
         request: &Stanza,

@@ -42,9 +42,7 @@ impl Room {
     /// Returns the nodes that must report before the room is claimed, because they may have
     /// occupants.
     pub(super) fn nodes_to_report(&self) -> Vec<NodeId> {
-        let is_known = self.router.peers().supports_targeting()
-            && (self.is_light || self.rooms.are_replicas_attached(&self.router));
-        if is_known {
+        if self.is_light || self.rooms.are_replicas_attached(&self.router) {
             vec![self.router.node()]
         } else {
             self.router.cluster().nodes().to_vec()
@@ -55,15 +53,15 @@ impl Room {
     /// Returns those nodes.
     pub(super) async fn attach_member_nodes(&mut self, added: &[BareJid]) -> Vec<NodeId> {
         let cluster = self.router.cluster();
-        let nodes = if self.router.peers().supports_targeting() && !self.router.peers().is_alone() {
+        let nodes = if self.router.peers().is_alone() {
+            cluster.nodes().to_vec()
+        } else {
             // The owner node serves the members on other servers.
             let mut nodes = BTreeSet::from([self.router.node()]);
             for account in self.members.keys().chain(added) {
                 nodes.extend(cluster.find(account).iter().map(|entry| entry.session.node));
             }
             nodes.into_iter().collect()
-        } else {
-            cluster.nodes().to_vec()
         };
         if nodes.iter().any(|node| self.replica_on(*node).is_none()) {
             Box::pin(self.request_attach(&nodes, true)).await;
@@ -84,7 +82,7 @@ impl Room {
                 unused.push(node);
             }
         }
-        if !unused.is_empty() && self.router.peers().supports_targeting() {
+        if !unused.is_empty() {
             self.remove_replicas(|replica| unused.contains(&replica.link.node));
         }
     }
@@ -97,8 +95,7 @@ impl Room {
 
     /// Remembers the position before a message that is about to be published.
     pub(super) fn note_unconfirmed_message(&mut self) {
-        let peers = self.router.peers();
-        if !self.is_light || !peers.supports_targeting() || peers.is_alone() {
+        if !self.is_light || self.router.peers().is_alone() {
             return;
         }
         let now = Instant::now();

@@ -1,6 +1,6 @@
 //! Event distribution. An event is sent once to each cluster node that has recipients, together
 //! with that node's part of the audience (`targets.rs`). Each cluster node delivers it to the
-//! interested sessions. Until an upgrade is finished, every cluster node gets every event.
+//! interested sessions.
 
 mod catch_up;
 mod event;
@@ -36,10 +36,6 @@ pub use order::EventOrder;
 pub use sessions::Listeners;
 pub use targets::UnconfirmedEvents;
 
-/// With more subscribers than this, an event that goes to all cluster nodes lists only the
-/// subscribers that have a session on each.
-const MAX_UNFILTERED_SUBSCRIBERS: usize = 1_000;
-
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub struct Audience {
     /// Accounts whose clients receive the event if they advertise `+notify` for the node (XEP-0163
@@ -67,7 +63,7 @@ pub enum PubsubPeerMessage {
 enum Wire<'a> {
     Event(Cow<'a, Event>, Cow<'a, Audience>),
     Other(PubsubPeerMessage),
-    /// An event that the receiver may already have. Requires cluster version 4.
+    /// An event that the receiver may already have.
     Repeat(Cow<'a, Event>, Cow<'a, Audience>, Occasion),
 }
 
@@ -140,7 +136,7 @@ impl Pubsub {
         if self.is_targeting.load(Ordering::Relaxed) {
             return true;
         }
-        let is_targeting = router.peers().supports_targeting() && !router.peers().is_alone();
+        let is_targeting = !router.peers().is_alone();
         if is_targeting {
             self.is_targeting.store(true, Ordering::Relaxed);
         }
@@ -159,16 +155,6 @@ impl Pubsub {
             self.deliver(&event, &audience, Occasion::Commit, true, router);
             let is_last_item = node.is_in_last_items();
             return self.confirm_later(event, audience, first, is_last_item, router);
-        }
-        for server in other_cluster_nodes(router) {
-            let mut audience = Cow::Borrowed(&audience);
-            if audience.subscribers.len() > MAX_UNFILTERED_SUBSCRIBERS {
-                audience
-                    .to_mut()
-                    .subscribers
-                    .retain(|jid| router.peers().nodes_of(&jid.bare()).contains(&server));
-            }
-            self.send_event(server, &event, audience, Occasion::Commit, router);
         }
         self.deliver(&event, &audience, Occasion::Commit, true, router);
     }

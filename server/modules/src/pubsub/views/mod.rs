@@ -2,9 +2,7 @@
 //! protocol that a client writes with.
 //!
 //! Earlier releases store bookmarks in private XML and photos in vCards. These are converted on
-//! access. Until an upgrade is finished they are also kept in their legacy location, so that a
-//! rollback is possible. A legacy value that ends with a newline has been converted: no earlier
-//! release writes the newline, and all of them accept it.
+//! access. A legacy value that ends with a newline has been converted, but is still stored whole.
 
 mod avatar;
 mod bookmarks;
@@ -14,7 +12,7 @@ mod tests;
 
 use std::collections::BTreeMap;
 
-use meerkat_storage::{AccountNumber, Capability, StoreError, Write};
+use meerkat_storage::{AccountNumber, StoreError, Write};
 use serde::{Deserialize, Serialize};
 use xmpp_core::{Element, ErrorType, StanzaError, ns};
 
@@ -141,19 +139,7 @@ impl Request {
         whole: &Element,
         rest: Option<Element>,
     ) -> Result<(), StanzaError> {
-        let (store, capabilities) = (self.router.store(), self.router.capabilities());
-        let value = match rest {
-            Some(rest)
-                if *whole == rest
-                    || capabilities
-                        .check(Capability::PepViews)
-                        .await
-                        .map_err(store_error)? =>
-            {
-                rest.to_xml()
-            }
-            _ => whole.to_xml() + "\n",
-        };
+        let value = rest.map_or_else(|| whole.to_xml() + "\n", |rest| rest.to_xml());
         let write = Write::SetItem {
             owner: self.account(),
             collection: collection.into(),
@@ -161,7 +147,8 @@ impl Request {
             value: value.into(),
             limit_bytes: u32::MAX.into(),
         };
-        store.write(write).await.map(drop).map_err(store_error)
+        let written = self.router.store().write(write).await;
+        written.map(drop).map_err(store_error)
     }
 
     async fn own_node(&mut self, name: &str) -> Result<super::node::Node, StanzaError> {

@@ -40,7 +40,7 @@ async fn ban(store: &dyn Store) {
 
 /// Returns a cluster whose last node has renewed its entry for Romeo.
 async fn cluster_with_renewed_entry(nodes: u32) -> TestCluster {
-    let cluster = TestCluster::with_separate_connections(nodes, cluster::wire::READS).await;
+    let cluster = TestCluster::with_separate_connections(nodes).await;
     cluster.nodes[0].account(ROMEO).await;
     sleep(MINUTE / 2).await;
     let last = cluster.nodes.last().expect("a node");
@@ -121,16 +121,6 @@ async fn late_commit_of_an_in_doubt_change_applies_within_a_minute() {
     for node in &cluster.nodes {
         assert!(is_banned(node).await);
     }
-}
-
-#[tokio::test(start_paused = true)]
-async fn entries_are_not_renewed_while_nodes_of_an_earlier_release_write() {
-    let cluster = TestCluster::with_separate_connections(2, 3).await;
-    cluster.nodes[0].account(ROMEO).await;
-    sleep(MINUTE / 2).await;
-    assert_eq!(reads_within(MINUTE / 2, &cluster.nodes[1]).await, 1);
-    cluster.nodes[0].account(JULIET).await;
-    assert_eq!(reads_within(MINUTE, &cluster.nodes[1]).await, 1);
 }
 
 #[tokio::test(start_paused = true)]

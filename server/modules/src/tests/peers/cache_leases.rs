@@ -6,7 +6,7 @@ use cluster::NodeId;
 use meerkat_storage::StoreError;
 use tokio::time::{Instant, sleep};
 
-use super::{JULIET, ROMEO};
+use super::ROMEO;
 use crate::testing::{Client, TestCluster, TestServer, bare};
 
 const BLOCK: &str = "<block xmlns='urn:xmpp:blocking'><item jid='paris@example.com'/></block>";
@@ -26,7 +26,7 @@ async fn until_exact(node: &TestServer) {
 
 /// Returns a cluster whose last node holds a lease, and Romeo's client on the second.
 async fn cluster_with_lease() -> (TestCluster, Client) {
-    let cluster = TestCluster::with_separate_connections(3, cluster::wire::READS).await;
+    let cluster = TestCluster::with_separate_connections(3).await;
     cluster.nodes[0].account(ROMEO).await;
     let romeo = cluster.login(1, "romeo@example.com/orchard").await;
     until_exact(&cluster.nodes[2]).await;
@@ -105,21 +105,4 @@ async fn write_in_doubt_ends_the_leases_of_other_nodes() {
     }
     sleep(Duration::from_secs(20)).await;
     until_exact(&cluster.nodes[2]).await;
-}
-
-#[tokio::test(start_paused = true)]
-async fn cluster_of_an_earlier_version_grants_no_lease() {
-    let cluster = TestCluster::with_separate_connections(2, 6).await;
-    cluster.nodes[0].account(JULIET).await;
-    let (router, juliet) = (&cluster.nodes[1].router, bare(JULIET));
-    for _ in 0..30 {
-        router
-            .accounts()
-            .find(&juliet)
-            .get()
-            .await
-            .expect("a store");
-        assert!(router.exact_account(&juliet).is_none());
-        sleep(Duration::from_secs(1)).await;
-    }
 }

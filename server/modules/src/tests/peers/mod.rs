@@ -10,7 +10,6 @@ mod node_down;
 mod remote_presence;
 mod stale_table;
 mod unsaved;
-mod upgrade;
 
 use std::time::Duration;
 
@@ -187,8 +186,10 @@ async fn operator_gets_remote_session_details_or_learns_that_the_node_is_unrespo
         .peers()
         .describe_elsewhere(&[remote_session, ended], &mut describing)
         .await;
-    assert!(matches!(describing.of(remote_session), DetailsLookup::Known(known) if known.priority == Some(0)
-    ));
+    assert!(
+        matches!(describing.of(remote_session), DetailsLookup::Known(known) if known.priority == Some(0)
+        )
+    );
     assert!(matches!(describing.of(ended), DetailsLookup::Gone));
     let takes = Readiness {
         drain: Drain::No,
@@ -205,7 +206,10 @@ async fn operator_gets_remote_session_details_or_learns_that_the_node_is_unrespo
         .peers()
         .describe_elsewhere(&[remote_session], &mut describing)
         .await;
-    assert!(matches!(describing.of(remote_session), DetailsLookup::NoReply));
+    assert!(matches!(
+        describing.of(remote_session),
+        DetailsLookup::NoReply
+    ));
     router
         .peers()
         .describe_elsewhere(&[remote_session], &mut describing)

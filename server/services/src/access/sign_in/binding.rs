@@ -38,7 +38,7 @@ impl Access {
     /// Lets the next user with this name have the account, which is created if it is missing.
     /// Returns false if it is bound already.
     pub async fn approve_sign_in(&self, jid: &BareJid) -> Result<bool, SignInError> {
-        self.check_bindable(jid).await?;
+        self.check_bindable(jid)?;
         if !self.directory.ensure_row(jid).await? {
             return Err(SignInError::Banned);
         }
@@ -63,7 +63,6 @@ impl Access {
             self.recover(jid, None).await?;
             return Ok(self.directory.unbind(owner).await?);
         }
-        self.check_upgraded().await?;
         // No user can sign in during the recovery, or after it has failed.
         let unbind = |all: &mut SignIns| {
             (all.binding, all.rebinding) = (Binding::Unbound, Rebinding::default());
@@ -77,7 +76,7 @@ impl Access {
     /// Returns the user's account, which the first sign-in creates and binds.
     pub(super) async fn admit(&self, user: &ProviderUser) -> Result<Account, SignInError> {
         let (router, jid) = (self.router()?, &user.account);
-        self.check_bindable(jid).await?;
+        self.check_bindable(jid)?;
         self.directory
             .check_domain(jid.domain(), user.has_domain)
             .await?;
@@ -108,12 +107,12 @@ impl Access {
         Ok(account)
     }
 
-    async fn check_bindable(&self, jid: &BareJid) -> Result<(), SignInError> {
+    fn check_bindable(&self, jid: &BareJid) -> Result<(), SignInError> {
         self.directory.check_address(jid)?;
         if self.config.load().account_backend(jid) != AuthBackend::Oidc {
             return Err(SignInError::OtherBackend);
         }
-        self.check_upgraded().await
+        Ok(())
     }
 }
 

@@ -39,7 +39,6 @@ pub struct BrowserSession {
 impl Access {
     /// Returns the URL at which the user signs in.
     pub async fn begin_sign_in(&self, flow: &Flow) -> Result<String, SignInError> {
-        self.check_upgraded().await?;
         let url = (self.directory).query_provider(&flow.domain, |it| it.authorization_url(flow));
         Ok(url.await?)
     }
@@ -115,7 +114,6 @@ impl Access {
         browser: &'a str,
     ) -> Fut<'a, Result<String, SignInError>> {
         Box::pin(async move {
-            self.check_upgraded().await?;
             let router = self.router()?;
             (self.directory.check_address(jid)).map_err(|_| SignInError::Wrong)?;
             let (mut session, cookie) = self.new_browser(jid, browser, router.now());

@@ -19,7 +19,7 @@ use meerkat_router::Router;
 use meerkat_storage::authenticator::BadSecret;
 use meerkat_storage::push::PushRecord;
 use meerkat_storage::records::{Collection, decode, encode};
-use meerkat_storage::{Account, AccountNumber, Capability, StoreError};
+use meerkat_storage::{Account, AccountNumber, StoreError};
 use xmpp_core::BareJid;
 
 use super::Access;
@@ -80,9 +80,6 @@ pub enum SignInError {
     /// The name of an app password is empty or too long, or has control characters.
     #[error("the name of the app password is not valid")]
     BadName,
-    /// Nodes of an earlier release may use the database.
-    #[error("{}", Capability::SingleSignOn.unavailable())]
-    Upgrading,
     /// The store or the backend failed.
     #[error(transparent)]
     Account(#[from] AccountError),
@@ -201,15 +198,6 @@ impl Access {
             record.remove(|known| known.credential.as_deref().is_some_and(is_selected))
         };
         push::change(&self.router()?, jid, owner, &unregister).await
-    }
-
-    async fn check_upgraded(&self) -> Result<(), SignInError> {
-        let router = self.router()?;
-        let capabilities = router.capabilities();
-        if !capabilities.check(Capability::SingleSignOn).await? {
-            return Err(SignInError::Upgrading);
-        }
-        Ok(())
     }
 }
 

@@ -79,7 +79,7 @@ impl Negotiator {
                 AuthError::CredentialsExpired
             }
             SignInError::Account(AccountError::BareName(_)) => AuthError::WrongPassword,
-            SignInError::Upgrading | SignInError::Account(_) => AuthError::Unavailable,
+            SignInError::Account(_) => AuthError::Unavailable,
             _ => AuthError::WrongPassword,
         })?;
         self.login.proof = Some(Proof::Secret(Grant {

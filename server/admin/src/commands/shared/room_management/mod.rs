@@ -4,7 +4,6 @@ pub(crate) mod members;
 pub(crate) mod moderation;
 
 use meerkat_modules::muc::management::RoomOperation;
-use meerkat_storage::Capability;
 use xmpp_core::Element;
 
 use crate::commands::muc::target::{self, Target};
@@ -31,6 +30,5 @@ impl RoomKind {
 }
 
 async fn execute(room: &Target<'_>, operation: RoomOperation) -> Result<Option<Element>, Refusal> {
-    room.admin.require(Capability::RoomManagement).await?;
     room.request(None, operation.to_stanza()).await
 }

@@ -3,7 +3,6 @@
 use std::fmt;
 
 use meerkat_modules::muc::management::{Restriction, Restrictions, RoomOperation};
-use meerkat_storage::Capability;
 use serde::{Deserialize, Serialize};
 use xmpp_core::date::format_utc;
 
@@ -141,7 +140,6 @@ pub async fn restrict(
             format!("the reason must have at most {REASON_BYTES} bytes and no control characters");
         return Err(Refusal::new(Code::BadRequest, why));
     }
-    admin.require(Capability::RoomRestrictions).await?;
     let until = end_after(admin, seconds)?;
     let operation = sanction.operation(&user, Some(Restriction { until, reason }))?;
     execute(&room, operation).await?;
@@ -168,7 +166,6 @@ pub async fn lift(
 
 pub async fn freeze(admin: &Admin, kind: RoomKind, room: String) -> Result<RoomChange, Refusal> {
     let room = kind.find(admin, &room)?;
-    admin.require(Capability::RoomRestrictions).await?;
     execute(&room, RoomOperation::Freeze(true)).await?;
     Ok(room.change("frozen"))
 }

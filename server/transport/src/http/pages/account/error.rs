@@ -89,7 +89,6 @@ impl PageError {
             SignIn(SignInError::SignedOut) => (StatusCode::UNAUTHORIZED, "signedOut"),
             SignIn(SignInError::TooManyPasswords) => (StatusCode::CONFLICT, "tooManyPasswords"),
             SignIn(SignInError::BadName) => (StatusCode::BAD_REQUEST, "usernameMissing"),
-            SignIn(SignInError::Upgrading) => (StatusCode::SERVICE_UNAVAILABLE, "upgrading"),
             SignIn(SignInError::Account(AccountError::BadPassword)) => {
                 (StatusCode::BAD_REQUEST, "passwordInvalid")
             }
