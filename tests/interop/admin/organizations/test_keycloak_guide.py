@@ -1,6 +1,5 @@
 """Follows docs/configure/single-sign-on.md from a running Keycloak. Only the two URLs differ. `-s` prints the transcript."""
 
-import shutil
 import subprocess
 import tomllib
 from urllib.parse import urlencode
@@ -21,7 +20,6 @@ CHAT_INPUT = "document.querySelector('converse-chat:not(.hidden) textarea')"
 
 
 @pytest.mark.long
-@pytest.mark.skipif(not shutil.which("micromamba"), reason="no micromamba")
 def test_from_keycloak_to_a_chat(tmp_path, start_server, name_server):
     guide, port = Guide(TESTS.parent / "docs/configure/single-sign-on.md"), free_port()
     site, keycloak = f"https://{DOMAIN}:{port}", Keycloak(tmp_path / "keycloak", ["romeo", "juliet"])
