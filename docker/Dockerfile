@@ -5,6 +5,7 @@
 #   MEERKAT_PROJECT_URL   the repository's URL, for the `source` label and the server's links
 # Behind a proxy with its own CA, add `--secret id=ca,src=/etc/ssl/certs/ca-certificates.crt`.
 # If RUST is a Debian image without Rust, Debian's rustc-web is installed, which must be 1.100 or newer.
+# Debian 12 is the release on which the tests run, and for which the package is built.
 ARG RUST=rust:1.100-slim-bookworm
 ARG DEBIAN=debian:bookworm-20261104-slim@sha256:734a72b3d6142a71993b4bc580ca01d8ca687f77a2c422d96a961d3376b179bc
 # `compiled` from this checkout, or `prebuilt`: docker/binaries/ARCH/meerkat and meerkatctl.

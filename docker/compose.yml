@@ -88,6 +88,7 @@ services:
 
   postgres:
     <<: *service
+    # A later major version cannot read an existing stack's data, and from 18 on it keeps its data at another path.
     image: ${POSTGRES_IMAGE:-postgres:15}
     ports: ["${SERVICES_ADDRESS:-127.0.0.1}:15432:5432"]
     environment: { POSTGRES_USER: meerkat, POSTGRES_PASSWORD: "${POSTGRES_PASSWORD:-}", POSTGRES_DB: meerkat }
@@ -99,14 +100,14 @@ services:
     shm_size: 256m
   redis:
     <<: *service
-    image: ${REDIS_IMAGE:-redis:7}
+    image: ${REDIS_IMAGE:-redis:8}
     # A cache: evict the least recently used keys, and persist nothing.
     command: [redis-server, --requirepass, "${REDIS_PASSWORD:-}", --save, "", --maxmemory, 256mb, --maxmemory-policy, allkeys-lru]
     ports: ["${SERVICES_ADDRESS:-127.0.0.1}:16379:6379"]
     healthcheck: { test: [CMD-SHELL, "redis-cli ping | grep -q ."], interval: 2s, timeout: 5s, retries: 30 }
   kafka:
     <<: *service
-    image: ${KAFKA_IMAGE:-apache/kafka:4.3.1}
+    image: ${KAFKA_IMAGE:-apache/kafka:4.4.0}
     command: [bash, /start-kafka]
     ports: ["${SERVICES_ADDRESS:-127.0.0.1}:19094:19094"]
     environment:
@@ -134,7 +135,7 @@ services:
   # Silo is a maintained fork of MinIO, with the same variables, command and on-disk format.
   minio:
     <<: *service
-    image: ${MINIO_IMAGE:-pgsty/silo:RELEASE.2026-11-12T00-00-00Z}
+    image: ${MINIO_IMAGE:-pgsty/silo:RELEASE.2027-01-01T00-00-00Z}
     command: [server, /data, --console-address, ":9001"]
     ports: ["${SERVICES_ADDRESS:-127.0.0.1}:10005:9000", "${SERVICES_ADDRESS:-127.0.0.1}:19090:9001"]
     environment: { MINIO_ROOT_USER: meerkat, MINIO_ROOT_PASSWORD: "${S3_PASSWORD:-}" }
@@ -144,20 +145,20 @@ services:
   prometheus:
     <<: *service
     profiles: [monitoring, m]
-    image: ${PROMETHEUS_IMAGE:-prom/prometheus:v3.5.0}
+    image: ${PROMETHEUS_IMAGE:-prom/prometheus:v3.17.1}
     command: [--config.file=/etc/prometheus/prometheus.yml, --storage.tsdb.path=/prometheus, --storage.tsdb.retention.size=10GB]
     ports: ["${SERVICES_ADDRESS:-127.0.0.1}:19091:9090"]
     volumes: ["./monitoring:/etc/prometheus:ro,z", "${DATA_DIR:-}/prometheus:/prometheus:z"]
   alertmanager:
     <<: *service
     profiles: [monitoring, m]
-    image: ${ALERTMANAGER_IMAGE:-prom/alertmanager:v0.28.1}
+    image: ${ALERTMANAGER_IMAGE:-prom/alertmanager:v0.35.1}
     ports: ["${SERVICES_ADDRESS:-127.0.0.1}:19093:9093"]
     volumes: ["./monitoring:/etc/alertmanager:ro,z", "${DATA_DIR:-}/alertmanager:/alertmanager:z"]
   grafana:
     <<: *service
     profiles: [monitoring, m]
-    image: ${GRAFANA_IMAGE:-grafana/grafana:13.2.3}
+    image: ${GRAFANA_IMAGE:-grafana/grafana:13.3.2}
     ports: ["${SERVICES_ADDRESS:-127.0.0.1}:13000:3000"]
     environment:
       GF_SECURITY_ADMIN_PASSWORD: ${GRAFANA_PASSWORD:-}
@@ -169,7 +170,7 @@ services:
   node-exporter:
     <<: *service
     profiles: [monitoring, m]
-    image: ${NODE_EXPORTER_IMAGE:-prom/node-exporter:v1.9.1}
+    image: ${NODE_EXPORTER_IMAGE:-prom/node-exporter:v1.13.1}
     command: [--path.rootfs=/host]
     pid: host
     # Never add `z` here: it would relabel the whole machine for SELinux.

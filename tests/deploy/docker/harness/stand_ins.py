@@ -12,13 +12,13 @@ from .docker import docker
 # tools.
 DIRECTORIES = {
     "postgres:15": "postgres",
-    "redis:7": "redis",
-    "apache/kafka:4.3.1": "kafka",
-    "pgsty/silo:RELEASE.2026-11-12T00-00-00Z": "silo",
-    "prom/prometheus:v3.5.0": "prometheus",
-    "prom/alertmanager:v0.28.1": "alertmanager",
-    "prom/node-exporter:v1.9.1": "node-exporter",
-    "grafana/grafana:13.2.3": "grafana",
+    "redis:8": "redis",
+    "apache/kafka:4.4.0": "kafka",
+    "pgsty/silo:RELEASE.2027-01-01T00-00-00Z": "silo",
+    "prom/prometheus:v3.17.1": "prometheus",
+    "prom/alertmanager:v0.35.1": "alertmanager",
+    "prom/node-exporter:v1.13.1": "node-exporter",
+    "grafana/grafana:13.3.2": "grafana",
 }
 # Repositories that are deleted or no longer get updates. A stand-in would hide that.
 WITHDRAWN = ("minio/", "quay.io/minio/", "pgsty/minio", "bitnami/", "bitnamilegacy/")
