@@ -5,15 +5,20 @@ import threading
 from http.server import BaseHTTPRequestHandler, HTTPServer
 
 PLACES = {"Secret": ("/api/v1", "secrets"), "StatefulSet": ("/apis/apps/v1", "statefulsets")}
-APPS = {"groupVersion": "apps/v1", "version": "v1"}
+# Helm 4 also resolves the kind of each object that it renders.
+KINDS = {"v1": ["Secret", "Service", "ServiceAccount"], "apps/v1": ["StatefulSet"], "policy/v1": ["PodDisruptionBudget"],
+         "autoscaling/v2": ["HorizontalPodAutoscaler"], "rbac.authorization.k8s.io/v1": ["Role", "RoleBinding"]}
 KNOWN = {
-    "/version": {"major": "1", "minor": "34", "gitVersion": "v1.34.0"},
+    "/version": {"major": "1", "minor": "38", "gitVersion": "v1.38.0"},
     "/api": {"kind": "APIVersions", "versions": ["v1"]},
-    "/apis": {"kind": "APIGroupList", "groups": [{"name": "apps", "versions": [APPS], "preferredVersion": APPS}]},
+    "/apis": {"kind": "APIGroupList", "groups": [
+        {"name": api.split("/")[0], "versions": [{"groupVersion": api, "version": api.split("/")[1]}]}
+        for api in KINDS if api != "v1"]},
 } | {
-    path: {"kind": "APIResourceList", "groupVersion": path.split("/", 2)[2], "resources": [
-        {"name": name, "singularName": kind.lower(), "namespaced": True, "kind": kind, "verbs": ["get"]}]}
-    for kind, (path, name) in PLACES.items()
+    "/api/v1" if api == "v1" else f"/apis/{api}": {"kind": "APIResourceList", "groupVersion": api, "resources": [
+        {"name": f"{kind.lower()}s", "singularName": kind.lower(), "namespaced": True, "kind": kind, "verbs": ["get"]}
+        for kind in kinds]}
+    for api, kinds in KINDS.items()
 }
 MISSING = {"kind": "Status", "apiVersion": "v1", "status": "Failure", "reason": "NotFound", "code": 404}
 
@@ -41,6 +46,7 @@ def with_release(objects):
     server = HTTPServer(("127.0.0.1", 0), Answer)
     threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.01}, daemon=True).start()
     try:
-        yield ["--dry-run=server", "--kube-apiserver", f"http://127.0.0.1:{server.server_port}"]
+        yield ["--is-upgrade", "--dry-run=server", "--disable-openapi-validation",
+               "--kube-apiserver", f"http://127.0.0.1:{server.server_port}"]
     finally:
         server.shutdown()

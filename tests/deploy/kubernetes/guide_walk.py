@@ -1,4 +1,4 @@
-"""Runs the code blocks of the Kubernetes guides and of the chart's README as written, with Helm 3 and Helm 4.
+"""Runs the code blocks of the Kubernetes guides and of the chart's README as written.
 
 Each walk through the guide has a Kubernetes namespace of its own, and the walks run in parallel. Their commands run as an
 unprivileged user with a soft limit of 1,024 open files. `docker` is a stub that records the pushed images.
@@ -20,7 +20,7 @@ from client import PASSWORD, logged_in
 from guide import Guide
 from meerkat_tests.openssl import self_sign
 from observations import is_cluster, pods, until
-from operations import HELMS, say
+from operations import say
 
 ROOT = Path(__file__).parents[3]
 DOMAIN = "example.com"
@@ -38,13 +38,12 @@ esac
 
 
 def guide(operator):
-    """the commands of the Kubernetes guides work as written, with Helm 3 and Helm 4"""
+    """the commands of the Kubernetes guides work as written"""
     page = Pages(ROOT / name for name in PAGES)
     page.skip("Meerkat's Helm chart", "they repeat the guide's first commands")
     page.skip("kind and minikube", "they need a container runtime and its images")
     repository = serve_release(operator.state / "release")
-    walks = [(walk, Reader(operator, page, f"{walk.__name__}-{version}", version, repository))
-             for version in HELMS for walk in (cluster, single)]
+    walks = [(walk, Reader(operator, page, walk.__name__, repository)) for walk in (cluster, single)]
     with ThreadPoolExecutor(len(walks)) as pool:
         results = [(reader, pool.submit(walk, reader)) for walk, reader in walks]
     failures = [f"{reader.namespace}: {result.exception()!r}" for reader, result in results if result.exception()]
@@ -62,8 +61,7 @@ def cluster(reader):
     reader.follow("Scale")
     reader.expect_service(3)
     reader.shell("kubectl scale statefulset/meerkat --replicas=4 && kubectl rollout status statefulset/meerkat")
-    [recovery] = reader.page.take("After kubectl scale")
-    reader.run(recovery, omit=" --force-conflicts" if reader.version == 3 else "")
+    reader.follow("After kubectl scale")
     reader.expect_service(3)
 
     reader.expect_restore("PostgreSQL")
@@ -91,6 +89,9 @@ def cluster(reader):
         assert {image.rpartition(":")[2] for image in reader.images()} == {tag}
 
     reader.follow("Autoscaling")
+    reader.expect_service(3)
+
+    reader.follow("Stop all nodes")
     reader.expect_service(3)
     reader.expect_uninstall()
 
@@ -141,10 +142,10 @@ class Pages(Guide):
 
 
 class Shell:
-    """An operator's shell in a new namespace, with one version of Helm. The script `variables` runs before each command."""
+    """An operator's shell in a new namespace. The script `variables` runs before each command."""
 
-    def __init__(self, operator, namespace, version, variables):
-        self.operator, self.namespace, self.version, self._variables = operator, namespace, version, variables
+    def __init__(self, operator, namespace, variables):
+        self.operator, self.namespace, self._variables = operator, namespace, variables
         self.folder = operator.state / "guide" / namespace
         operator.api.post("/api/v1/namespaces", {"metadata": {"name": namespace}})
         shutil.copytree(ROOT / "helm", self.folder / "helm")
@@ -155,13 +156,13 @@ class Shell:
             (self.folder / name).chmod(0o700)
         subprocess.run(["chown", "-R", f"{NOBODY}:{NOBODY}", self.folder], check=True)
         # The tools may be in a directory that only root can enter.
-        for name, program in {"helm": HELMS[version], "kubectl": "MEERKAT_TESTS_KUBECTL"}.items():
+        for name, program in {"helm": os.environ["MEERKAT_TESTS_HELM"], "kubectl": operator.programs / "kubectl"}.items():
             (self.folder / "bin" / name).touch()
-            subprocess.run(["mount", "--bind", os.environ[program], self.folder / "bin" / name], check=True)
+            subprocess.run(["mount", "--bind", program, self.folder / "bin" / name], check=True)
 
-    def run(self, block, omit=""):
+    def run(self, block):
         began = time.monotonic()
-        output = self.shell(block.script.replace(omit, ""), block.place)
+        output = self.shell(block.script, block.place)
         say(f"{self.namespace}: {block.place} ({block.section}): done after {time.monotonic() - began:.0f} s")
         return output
 
@@ -178,8 +179,8 @@ class Shell:
 class Reader(Shell):
     """An operator who follows the installation guide."""
 
-    def __init__(self, operator, page, namespace, version, repository):
-        super().__init__(operator, namespace, version, page.take("Kubernetes")[0].script + f"CHARTS={repository}\n")
+    def __init__(self, operator, page, namespace, repository):
+        super().__init__(operator, namespace, page.take("Kubernetes")[0].script + f"CHARTS={repository}\n")
         self.page = page
 
     def follow(self, section):
@@ -235,7 +236,7 @@ class Reader(Shell):
 
 def serve_release(folder):
     """Packages the chart as a release does, and returns the URL of the repository."""
-    path = f"{Path(os.environ[HELMS[3]]).parent}:{os.environ['PATH']}"
+    path = f"{Path(os.environ['MEERKAT_TESTS_HELM']).parent}:{os.environ['PATH']}"
     # The test runner's copy of the checkout has no commit to take the time from.
     subprocess.run([ROOT / "packaging/release", "--into", folder, "chart"], check=True, stdout=subprocess.DEVNULL,
                    env={**os.environ, "PATH": path, "SOURCE_DATE_EPOCH": "1700000000"})

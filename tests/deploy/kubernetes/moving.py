@@ -55,18 +55,18 @@ def mongooseim_commands(operator):
 
 def import_to_postgres(operator):
     """the commands of docs/migrate/import.md give three nodes on PostgreSQL the data of MongooseIM"""
-    follow_import_guide(operator, "import-postgres", 3, {"replicaCount": 3})
+    follow_import_guide(operator, "import-postgres", {"replicaCount": 3})
 
 
 def import_to_sqlite(operator):
     """the same commands fill one node on replicated SQLite, and the nodes that are added later get its data"""
-    follow_import_guide(operator, "import-sqlite", 4, {"postgresql": {"enabled": False}, "sqlite": {"replicated": True}})
+    follow_import_guide(operator, "import-sqlite", {"postgresql": {"enabled": False}, "sqlite": {"replicated": True}})
 
 
-def follow_import_guide(operator, namespace, helm_version, values):
+def follow_import_guide(operator, namespace, values):
     move, scale_up = Guide(ROOT / "docs/migrate/import.md").take("Kubernetes")
     url = f"postgres://meerkat:{OLD_PASSWORD}@old-postgresql/meerkat"
-    shell = Shell(operator, namespace, helm_version, f"OLD_DATABASE_URL={url}\n")
+    shell = Shell(operator, namespace, f"OLD_DATABASE_URL={url}\n")
     start_old_database(shell)
     (shell.folder / "values.yaml").write_text(json.dumps(values))
     shell.run(move)

@@ -21,7 +21,7 @@ PAIRS = 6
 # How long after the last message all acknowledged ones may take to arrive.
 ARRIVAL_SECONDS = 60
 # The variables that name the programs, by major version.
-HELMS = {3: "MEERKAT_TESTS_HELM", 4: "MEERKAT_TESTS_HELM4"}
+HELMS = {3: "MEERKAT_TESTS_HELM3", 4: "MEERKAT_TESTS_HELM"}
 
 
 def say(text):
@@ -31,10 +31,10 @@ def say(text):
 
 class Operator:
     def __init__(self, state, machines):
-        self.state = state
+        self.state, self.programs = state, Path(os.environ["MEERKAT_TESTS_KUBERNETES"])
         (state / "container").mkdir()
         network.prepare()
-        self.api = control_plane.start(Path(os.environ["MEERKAT_TESTS_KUBERNETES"]), state)
+        self.api = control_plane.start(self.programs, state)
         cert_manager.start(self.api)
         proxy = Proxy(self.api)
         NameServer(proxy)
@@ -42,11 +42,11 @@ class Operator:
         for machine in machines:
             self.kubelet.add_machine(machine)
 
-    def helm(self, *words, version=3):
+    def helm(self, *words, version=4):
         return self._command(f"helm{version}", os.environ[HELMS[version]], words)
 
     def kubectl(self, *words):
-        return self._command("kubectl", os.environ["MEERKAT_TESTS_KUBECTL"], words)
+        return self._command("kubectl", self.programs / "kubectl", words)
 
     def kubeconfig(self, namespace):
         return (self.state / "kubeconfig").read_text().replace("user: operator}", f"user: operator, namespace: {namespace}}}")

@@ -51,12 +51,12 @@ LONG_ONLY = {"cargo", "upgrade", "guides", "helm", "storms", "fuzz", "speed"}
 TOOLS = {"unit": ["kafka", "s3"], "interop": ["python", "node", "s3"], "admin": ["admin", "node"], "migration": ["admin"],
          "postgres": ["admin"],
          "federation": ["python", "node", "pebble"], "chart": ["helm"],
-         "helm": ["helm", "helm4", "kubectl", "kubernetes"], "guides": ["python", "pebble"], "failover": ["python"],
+         "helm": ["helm", "helm3", "kubernetes"], "guides": ["python", "pebble"], "failover": ["python"],
          "speed": ["kafka", "s3", "admin", "node", "python"]}
 TOOLS_OF_LONG_PARTS = {"admin": ["keycloak", "gitea", "smack", "web_client"], "migration": ["omemo"],
                        "federation": ["slidge", "web_client", "traefik"], "docker": ["python", "pebble", "kafka", "minio"],
                        "packaging": ["helm"]}
-TOOLS_FROM_CONDA_FORGE = {"keycloak", "gitea", "minio", "traefik"}
+TOOLS_FROM_CONDA_FORGE = {"gitea", "minio", "traefik"}
 # The directories of `admin` that are separate jobs in the long form. As one job, it would take half an hour to repeat.
 ADMIN_JOBS = {"admin-console": ["console", "filter"], "admin-organizations": ["organizations"]}
 # The load of a fault job that is not timed. It leaves most of the machine to the jobs beside it.
@@ -417,7 +417,7 @@ def guides(plan):
 
 
 def helm(plan):
-    # The guide installs four releases at once, and needs a core. The other steps mostly wait.
+    # The guide installs two releases at once, and needs a core. The other steps mostly wait.
     selections = {"helm": "--except=guide", "helm-guide": "guide"}
     return [as_shipped(plan, job(plan, name, ["tests/deploy/kubernetes/run", steps], limit=3600, needs=(namespaces,),
                                  tells=r"^\S+ +(?:passed|failed) +\d+ s$")) for name, steps in selections.items()]
