@@ -116,7 +116,7 @@ ingress:
 postgresql:
   # Deploy the bundled PostgreSQL, unless `rdbms` names an external database. With neither, the data is in SQLite.
   enabled: true
-  # The PostgreSQL image. Meerkat is tested with version 15. A newer major version cannot read the data of an older one.
+  # The PostgreSQL image. Keep the major version of an existing release: another one cannot read its data.
   image: postgres:15
   # A Secret that contains the database password under the key `password`, without a line break. It replaces `rdbms.password`.
   existingSecret: ""

@@ -3,10 +3,25 @@
 meerkat postgres password passwd secret changeme change-me admin root test minioadmin minio redis openim123 123456
 {{- end }}
 
+{{/* An error if an upgrade would roll the nodes of 0.2 to 0.4, whose charts all have the version 0.1.0, or reuses old defaults. */}}
+{{- define "meerkat.oldReleaseError" -}}
+{{- $live := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "meerkat.fullname" .) -}}
+{{- $isOld := eq (dig "metadata" "labels" "app.kubernetes.io/version" "" $live) "0.1.0" -}}
+{{- $running := max (dig "spec" "replicas" 0 $live) (dig "status" "replicas" 0 $live) -}}
+{{- if and $isOld $running (not .Values.maintenance) (ne (include "meerkat.replicas" .) "0") -}}
+there is no rolling upgrade from Meerkat 0.4 or older: back up the data, stop all nodes by upgrading with --reset-then-reuse-values
+{{- "" }} and maintenance=true, and start them again: see "Stop all nodes" in docs/install/kubernetes-operations.md
+{{- else if not (hasKey .Values.service "port") -}}
+{{- /* Only the first chart lacks this value. Its defaults outlive every upgrade with `--reuse-values`. */ -}}
+this release has the default values of Meerkat 0.2: replace --reuse-values with --reset-then-reuse-values
+{{- end -}}
+{{- end }}
+
 {{/* Fails the rendering if values are invalid. Reports all errors at once, each with the name of its value. */}}
 {{- define "meerkat.checkValues" -}}
 {{- /* The release of a parent chart may have both MongooseIM and Meerkat. */ -}}
 {{- if and .Release.IsUpgrade .Chart.IsRoot }}{{ with include "meerkat.otherChartError" . }}{{ fail . }}{{ end }}{{ end -}}
+{{- if .Release.IsUpgrade }}{{ with include "meerkat.oldReleaseError" . }}{{ fail . }}{{ end }}{{ end -}}
 {{- $errors := list -}}
 {{- with .Values -}}
 {{- if and .config .mimConfig -}}

@@ -26,9 +26,8 @@
 - { name: MEERKAT__AUTH__FAST__KEY_FILE, value: /etc/meerkat/secrets/cookie }
 {{- end }}
 - { name: MEERKAT__GENERAL__DRAIN_SECONDS, value: {{ .Values.drainSeconds | quote }} }
-{{- $ping := include "meerkat.pingSeconds" . }}
-{{- if and (ne $ping "0") (not (regexMatch "(?m)^[^#\n]*(ping_after_seconds|send_pings *= *true)" (or .Values.config .Values.mimConfig ""))) }}
-- { name: MEERKAT__C2S__PING_AFTER_SECONDS, value: {{ quote $ping }} }
+{{- if and .Values.pingSeconds (not (regexMatch "(?m)^[^#\n]*(ping_after_seconds|send_pings *= *true)" (or .Values.config .Values.mimConfig ""))) }}
+- { name: MEERKAT__C2S__PING_AFTER_SECONDS, value: {{ int .Values.pingSeconds | quote }} }
 {{- end }}
 {{- $isMongooseim := include "meerkat.hasMongooseimConfig" . }}
 {{- /* The probes and Prometheus need this listener. */}}
@@ -36,7 +35,7 @@
 - { name: MEERKAT__LISTEN__METRICS__0__IP, value: "::" }
 {{- end }}
 {{- /* MongooseIM's admin listeners keep their addresses, because they may have no password. */}}
-{{- if and (not $isMongooseim) (include "meerkat.hasAdminService" .) (not (regexMatch "(?m)^[^#\n]*(listen\\.admin|\\badmin *= *\\[)" (or .Values.config .Values.mimConfig ""))) }}
+{{- if and (not $isMongooseim) .Values.service.admin.enabled (not (regexMatch "(?m)^[^#\n]*(listen\\.admin|\\badmin *= *\\[)" (or .Values.config .Values.mimConfig ""))) }}
 - { name: MEERKAT__LISTEN__ADMIN__0__IP, value: "::" }
 {{- end }}
 {{- with .Values.hosts }}

@@ -35,11 +35,7 @@
 {{- /* Server-side apply (Helm 4) resets a field when its last owner drops it. */ -}}
 {{- if and $owners (not (without $owners $applier)) }}yes{{ end -}}
 {{- else if not (dig "metadata" "annotations" "meerkat/replicas" "" $live) -}}
-{{- /* A client-side patch (Helm 3) resets a field that the previous revision had. Older charts did not set the annotation, but
-       a first revision with an autoscaler never had the field. */ -}}
-{{- $name := $live.metadata.name -}}
-{{- if not (and (eq $root.Release.Revision 2) (lookup "autoscaling/v2" "HorizontalPodAutoscaler" $root.Release.Namespace $name)) -}}
+{{- /* A client-side patch (Helm 3) resets a field that the previous revision had. */ -}}
 yes
-{{- end -}}
 {{- end -}}
 {{- end }}

@@ -38,7 +38,7 @@ spec:
     spec:
       automountServiceAccountToken: false
       terminationGracePeriodSeconds: 60
-      securityContext: {{- include "meerkat.postgresqlPodSecurityContext" . | nindent 8 }}
+      securityContext: {{- toYaml .Values.postgresql.podSecurityContext | nindent 8 }}
       {{- with .Values.priorityClassName }}
       priorityClassName: {{ quote . }}
       {{- end }}

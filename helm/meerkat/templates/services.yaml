@@ -55,7 +55,7 @@ spec:
     - { name: {{ get $portNames (toString .) }}, port: {{ . }}{{ if eq (int .) $forwardedPort }}, targetPort: https{{ end }} }
     {{- end }}
 {{- end }}
-{{- if include "meerkat.hasAdminService" . }}
+{{- if .Values.service.admin.enabled }}
 ---
 apiVersion: v1
 kind: Service

@@ -15,7 +15,7 @@ import yaml
 ROOT = Path(__file__).resolve().parents[3]
 CHART = ROOT / "helm/meerkat"
 DROP_IN_CHART = ROOT / "helm/mongooseim"
-OLDER_CHART = ROOT / "tests/deploy/helm/released/meerkat-6676382.tgz"
+PREVIOUS_CHART = ROOT / "tests/deploy/helm/released/meerkat-0.5.0.tgz"
 HELM = os.environ["MEERKAT_TESTS_HELM"]
 # Else they would be drawn anew for each rendering.
 FIXED = ["--set", "nodeCookie=for-nodes", "--set", "rdbms.password=for-postgres"]
@@ -51,13 +51,13 @@ def with_notes():
 
 
 @functools.cache
-def with_older_defaults():
-    """A copy of the chart as `helm upgrade --reuse-values` renders it for a release of the older chart: with that one's values.yaml."""
+def with_previous_defaults():
+    """A copy of the chart as `helm upgrade --reuse-values` renders it for a release of the previous chart: with that one's values.yaml."""
     copy = tempfile.TemporaryDirectory()
     atexit.register(copy.cleanup)
     shutil.copytree(with_notes(), copy.name, dirs_exist_ok=True)
-    with tarfile.open(OLDER_CHART) as older:
-        Path(copy.name, "values.yaml").write_bytes(older.extractfile("meerkat/values.yaml").read())
+    with tarfile.open(PREVIOUS_CHART) as previous:
+        Path(copy.name, "values.yaml").write_bytes(previous.extractfile("meerkat/values.yaml").read())
     return copy.name
 
 

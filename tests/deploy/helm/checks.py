@@ -8,7 +8,7 @@ import cluster
 import documents
 import effects
 import server
-from chart import CHART, DROP_IN_CHART, FIXED, ROOT, Refused, decoded, helm, pods, render, with_older_defaults
+from chart import CHART, DROP_IN_CHART, FIXED, PREVIOUS_CHART, ROOT, Refused, decoded, helm, pods, render, with_previous_defaults
 from pod_security import violations
 
 # Everything that adds objects, or parts of them.
@@ -27,6 +27,16 @@ FOREIGN = {"Certificate", "PrometheusRule", "ServiceMonitor"}
 def test(function):
     function.is_test = True
     return function
+
+
+def upgrade_error(installed, values):
+    """The chart's reason to refuse an upgrade of these objects, or an empty string."""
+    with cluster.with_release(installed) as there:
+        try:
+            render("--set", values, *there)
+        except Refused as refused:
+            return str(refused)
+    return ""
 
 
 @test
@@ -175,12 +185,7 @@ def upgrades_keep_the_database():
                                  (three, "replicaCount=3", "data in replicated"), (three, single, "data in replicated"),
                                  (single, three, "replicaCount=1 first"), (single, first, ""), (first, three, ""),
                                  (three, "maintenance=true", "")):
-        with cluster.with_release(render("--set", before)) as there:
-            try:
-                render("--set", after, *there)
-                found = ""
-            except Refused as refused:
-                found = str(refused)
+        found = upgrade_error(render("--set", before), after)
         if error not in found or bool(error) != bool(found):
             yield f"from {before} to {after}: {found or 'accepted'}"
 
@@ -199,11 +204,43 @@ def single_server_keeps_its_token_key():
 
 @test
 def reused_values():
-    """`--reuse-values` on a release of the older chart, which lacks the newer values, renders what today's defaults do"""
+    """`--reuse-values` on a release of the previous chart, which lacks any newer values, renders what today's defaults do"""
     features = ["--set", "hosts={example.com},certManager.issuer=ca,monitoring.prometheusRule.enabled=true,redis.url=redis://cache",
                 "--set", "kafka.brokers={one:9092},kafka.sasl=PLAIN,kafka.username=romeo,kafka.password=for-kafka"]
     for values in (features, ["--set", "postgresql.podSecurityContext.runAsUser=null,postgresql.podSecurityContext.fsGroup=5"]):
-        yield from effects.difference(render(*FIXED, *values, notes=True), render(*FIXED, *values, chart=with_older_defaults()))
+        yield from effects.difference(render(*FIXED, *values, notes=True), render(*FIXED, *values, chart=with_previous_defaults()))
+
+
+@test
+def old_releases_stop_first():
+    """an upgrade from the charts of 0.2 to 0.4 needs stopped nodes, and one with the defaults of 0.2 is refused"""
+    for version, count, values, error in (
+            ("0.1.0", 3, "replicaCount=3", "stop all nodes"), ("0.1.0", 1, "autoscaling.enabled=true", "stop all nodes"),
+            ("0.1.0", 3, "maintenance=true", ""), ("0.1.0", 3, "replicaCount=0", ""), ("0.1.0", 0, "replicaCount=3", ""),
+            ("0.5.0", 3, "replicaCount=3", ""), ("0.5.0", 3, "service.port=null", "replace --reuse-values")):
+        installed = render("--set", f"replicaCount={count}")
+        installed["StatefulSet/meerkat"]["metadata"]["labels"]["app.kubernetes.io/version"] = version
+        found = upgrade_error(installed, values)
+        if error not in found or bool(error) != bool(found):
+            yield f"from {count} nodes of {version} with {values}: {found or 'accepted'}"
+
+
+@test
+def postgresql_keeps_its_data():
+    """the chart and the Compose stack start the previous release's major version of PostgreSQL, on the same directory"""
+    def database(chart):
+        container = pods(render(chart=chart))["StatefulSet/meerkat-postgresql"]["containers"][0]
+        return {key: container[key] for key in ("image", "env", "volumeMounts")}
+
+    # Without a cluster, as Argo CD renders it, the chart cannot tell a new release from an existing one.
+    if (found := database(CHART)) != (expected := database(PREVIOUS_CHART)):
+        yield f"the chart starts {found} instead of {expected}"
+    # An existing stack may have no POSTGRES_IMAGE, or get a new .env.
+    for name in ("compose.yml", ".env.example"):
+        if (found := set(re.findall(r"\bpostgres:\d[\w.-]*", (ROOT / "docker" / name).read_text()))) != {expected["image"]}:
+            yield f"docker/{name} starts {found} instead of {expected['image']}"
+    if "${DATA_DIR:-}/postgres:/var/lib/postgresql/data:z" not in (ROOT / "docker/compose.yml").read_text():
+        yield "docker/compose.yml has moved the data of PostgreSQL"
 
 
 @test

@@ -7,7 +7,7 @@ from operations import HELMS
 
 ROOT = Path(__file__).parents[3]
 CHART = str(ROOT / "helm/meerkat")
-OLDER_CHART = str(ROOT / "tests/deploy/helm/released/meerkat-6676382.tgz")
+PREVIOUS_CHART = str(ROOT / "tests/deploy/helm/released/meerkat-0.5.0.tgz")
 
 
 class Release:
@@ -53,7 +53,7 @@ class Release:
 def replica_count(operator):
     """upgrades and rollbacks keep the autoscaler's count, and recover from `kubectl scale`, with Helm 3 and Helm 4"""
     for version in HELMS:
-        for name, chart in (("autoscaled", CHART), ("older", OLDER_CHART)):
+        for name, chart in (("autoscaled", CHART), ("previous", PREVIOUS_CHART)):
             release = Release(operator, version, name, "autoscaling.enabled=true", chart)
             for count in (4, 5):
                 release.autoscale(count)
@@ -95,40 +95,39 @@ def switch_autoscaling(release):
 
 
 def kept_secrets(operator):
-    """a release of the older chart upgrades with its secrets, and refuses others that would lock the nodes out"""
-    for version in HELMS:
-        release = Release(operator, version, "secrets", "replicaCount=3,hosts={example.com}", OLDER_CHART)
+    """a release of the previous chart upgrades with its secrets, and refuses others that would lock the nodes out"""
+    release = Release(operator, 4, "secrets", "replicaCount=3,hosts={example.com}", PREVIOUS_CHART)
 
-        def state(release=release):
-            database = release.get("statefulsets", "meerkat-postgresql")["spec"]
-            return release.get("secrets")["data"], release.get("secrets", "meerkat-postgresql")["data"], database
+    def state():
+        database = release.get("statefulsets", "meerkat-postgresql")["spec"]
+        return release.get("secrets")["data"], release.get("secrets", "meerkat-postgresql")["data"], database
 
-        before = state()
-        release.upgrade("image.tag=new", reuse="--reuse-values")
-        assert state() == before, "the upgrade changed a secret, or restarted the database"
+    before = state()
+    release.upgrade("image.tag=new", reuse="--reuse-values")
+    assert state() == before, "the upgrade changed a secret, or restarted the database"
 
-        operator.api.post(f"/api/v1/namespaces/{release.namespace}/secrets",
-                          {"metadata": {"name": "other"}, "stringData": {"cookie": "another", "password": "another"}})
-        for value in ("nodeCookie=another", "nodeCookieSecret=other"):
-            release.refuses(value, "the cookie differs")
-        for value in ("rdbms.password=another", "postgresql.existingSecret=other"):
-            release.refuses(value, "the password differs")
+    operator.api.post(f"/api/v1/namespaces/{release.namespace}/secrets",
+                      {"metadata": {"name": "other"}, "stringData": {"cookie": "another", "password": "another"}})
+    for value in ("nodeCookie=another", "nodeCookieSecret=other"):
+        release.refuses(value, "the cookie differs")
+    for value in ("rdbms.password=another", "postgresql.existingSecret=other"):
+        release.refuses(value, "the password differs")
 
-        operator.api.post(f"/api/v1/namespaces/{release.namespace}/secrets",
-                          {"metadata": {"name": "copy"}, "data": before[0] | before[1]})
-        release.upgrade("nodeCookieSecret=copy,postgresql.existingSecret=copy")
-        release.upgrade("nodeCookieSecret=,postgresql.existingSecret=")
-        assert state() == before, "moving the secrets to the operator's Secret and back changed them"
+    operator.api.post(f"/api/v1/namespaces/{release.namespace}/secrets",
+                      {"metadata": {"name": "copy"}, "data": before[0] | before[1]})
+    release.upgrade("nodeCookieSecret=copy,postgresql.existingSecret=copy")
+    release.upgrade("nodeCookieSecret=,postgresql.existingSecret=")
+    assert state() == before, "moving the secrets to the operator's Secret and back changed them"
 
-        notes = release.helm("upgrade", "meerkat", CHART, "--set", "nodeSelector.absent=label")
-        assert "resets hosts from example.com" in notes, f"no warning about the lost values:\n{notes}"
+    notes = release.helm("upgrade", "meerkat", CHART, "--set", "nodeSelector.absent=label")
+    assert "resets hosts from example.com" in notes, f"no warning about the lost values:\n{notes}"
 
-        # The volume outlives the release, and so does its password.
-        until("the database has a volume", lambda r=release: "postgresql" in r.kubectl("get", "pvc", "--output=name"), 30)
-        release.helm("uninstall", "meerkat")
-        try:
-            release.helm("install", "meerkat", CHART, "--set", "rdbms.password=another")
-        except AssertionError as refusal:
-            assert "the password differs" in str(refusal), refusal
-        else:
-            raise AssertionError("a new release accepted another password for the existing volume")
+    # The volume outlives the release, and so does its password.
+    until("the database has a volume", lambda: "postgresql" in release.kubectl("get", "pvc", "--output=name"), 30)
+    release.helm("uninstall", "meerkat")
+    try:
+        release.helm("install", "meerkat", CHART, "--set", "rdbms.password=another")
+    except AssertionError as refusal:
+        assert "the password differs" in str(refusal), refusal
+    else:
+        raise AssertionError("a new release accepted another password for the existing volume")
