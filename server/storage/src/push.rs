@@ -14,8 +14,7 @@ use crate::{AccountNumber, MessageId, Store, StoreError, StoreFut};
 pub const COLLECTION: &str = PUSH_REGISTRATIONS.collection;
 /// The key of the [`PushRecord`] in its collection.
 pub const KEY: &str = PUSH_REGISTRATIONS.key;
-/// The collection of extensions. It is separate because a node of an earlier release drops unknown
-/// fields when it rewrites the registrations.
+/// The collection of extensions. It is stored apart from the registrations.
 const EXTENSIONS: &str = "push-extensions";
 
 /// The accounts per page of a store that reads them one by one.

@@ -83,7 +83,7 @@ fn a_shared_directory_stays_shared_until_a_node_gets_a_copy() {
             up(server).len() == 2 && finding(server, "shared uploads").contains(text)
         });
     };
-    // Like a node of an older release, this one publishes no marker.
+    // Like a node that is starting, this one publishes no marker.
     nodes.run(
         &mut second,
         1,

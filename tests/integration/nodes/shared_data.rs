@@ -180,9 +180,9 @@ async fn requests_for_a_token_share_their_reads() {
     }
 }
 
-/// The commands as release 0.4 sends them.
+/// The commands as the previous release sends them.
 #[tokio::test(start_paused = true)]
-async fn commands_of_earlier_releases_are_answered() {
+async fn commands_of_the_previous_release_are_answered() {
     let servers = Servers::new(2).await;
     let router = &servers.nodes[0].router;
     for name in [

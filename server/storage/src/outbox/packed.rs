@@ -11,8 +11,7 @@
 //! Numbers are LEB128. The role bits are 1 (queued), 2 (archived) and 4 (sent). An account number
 //! is never 0.
 //!
-//! Room events and reports never share a row with other kinds. A release that predates them skips a
-//! row with an unknown item, and then loses nothing else.
+//! Room events and reports never share a row with other kinds.
 
 use cluster::wire::{put_number, take_number};
 use smallvec::SmallVec;

@@ -14,7 +14,7 @@ use crate::{Admin, ItemSender, Refusal};
 #[cfg_attr(feature = "schemas", derive(schemars::JsonSchema))]
 pub(super) struct NodeCounters {
     node: String,
-    /// Null if the node did not respond, or runs a release without this command.
+    /// Null if the node did not respond.
     counters: Option<Counters>,
 }
 

@@ -44,7 +44,7 @@ enum LevelOption {
 pub(super) struct RecentLog {
     /// The lines, newest first.
     lines: Vec<LogEntry>,
-    /// The nodes that did not respond, or that run a release without this command.
+    /// The nodes that did not respond.
     missing_nodes: Vec<String>,
 }
 

@@ -214,6 +214,6 @@ pub(super) async fn find_status(
 
 pub(super) fn no_response(admin: &Admin, node: NodeId) -> Refusal {
     let name = session::node_name(&admin.node.membership.names(), node);
-    let why = format!("{name} did not respond, or runs a release that lacks this command");
+    let why = format!("{name} did not respond");
     Refusal::new(Code::Unavailable, why)
 }

@@ -67,7 +67,7 @@ async fn convert(
              ALTER TABLE {table}_{name} DROP CONSTRAINT meerkat_ends;\n"
         )
     };
-    // A node of an earlier release creates partitions differently, and may have done this already.
+    // Another node may have done this already.
     let changes = format!(
         "DO $$ BEGIN
              PERFORM pg_advisory_xact_lock(19819, 3);

@@ -53,7 +53,7 @@ const CREATE: &str = "
         room INTEGER PRIMARY KEY REFERENCES account (number) ON DELETE CASCADE,
         epoch INTEGER NOT NULL
     ) STRICT";
-/// Columns of `replica` that a file of an earlier release lacks, and that such a release ignores.
+/// Columns of `replica` that a file of an earlier release lacks.
 const ADDED_COLUMNS: [&str; 4] = ["log_epoch", "log_hash", "written", "recreated"];
 const DROP: &str = "DROP TABLE IF EXISTS replica_room; DROP TABLE IF EXISTS replica_lease;
     DROP TABLE IF EXISTS replica_node; DROP TABLE IF EXISTS replica";
