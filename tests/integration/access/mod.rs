@@ -13,7 +13,7 @@ mod actions;
 mod cast;
 mod credentials;
 mod events;
-mod faults;
+mod long;
 mod missed_events;
 mod model;
 mod observations;
@@ -34,11 +34,6 @@ const STEPS: usize = 25;
 #[test]
 fn access_follows_the_model_on_one_node() {
     run_seeds(1, 4);
-}
-
-#[test]
-fn access_follows_the_model_on_three_nodes() {
-    run_seeds(3, 4);
 }
 
 /// The steps of a run, up to the one after which the server disagreed with the model.

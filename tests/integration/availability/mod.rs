@@ -18,26 +18,6 @@ use site::{Site, User, is_ready};
 
 const PROMISED: Duration = Duration::from_secs(10);
 
-#[test]
-fn users_of_sqlite_are_served_in_time() {
-    suffer_partial_failures(ProcessCluster::embedded(230));
-}
-
-#[test]
-fn users_of_postgres_are_served_in_time() {
-    suffer_partial_failures(ProcessCluster::new(231));
-}
-
-#[test]
-fn crashes_on_sqlite_are_overcome_in_time() {
-    suffer_crashes(ProcessCluster::embedded(232));
-}
-
-#[test]
-fn crashes_on_postgres_are_overcome_in_time() {
-    suffer_crashes(ProcessCluster::new(233));
-}
-
 fn suffer_partial_failures(cluster: ProcessCluster) {
     let network = Network::default();
     let mut site = Site::start(cluster, Some(network.clone()));
@@ -410,4 +390,28 @@ fn suffer_crashes(cluster: ProcessCluster) {
 fn assert_served(fault: &str, begun: Instant, limit: Duration) {
     println!("the message after {fault}: {:?}", begun.elapsed());
     speed::assert_under(fault, begun.elapsed(), limit);
+}
+
+mod long {
+    use super::*;
+
+    #[test]
+    fn users_of_sqlite_are_served_in_time() {
+        suffer_partial_failures(ProcessCluster::embedded(230));
+    }
+
+    #[test]
+    fn users_of_postgres_are_served_in_time() {
+        suffer_partial_failures(ProcessCluster::new(231));
+    }
+
+    #[test]
+    fn crashes_on_sqlite_are_overcome_in_time() {
+        suffer_crashes(ProcessCluster::embedded(232));
+    }
+
+    #[test]
+    fn crashes_on_postgres_are_overcome_in_time() {
+        suffer_crashes(ProcessCluster::new(233));
+    }
 }

@@ -27,16 +27,6 @@ fn nothing_crosses_a_boundary_on_one_node() {
     run(1, |column| !column.is_slow);
 }
 
-#[test]
-fn nothing_crosses_the_slow_columns() {
-    run(1, |column| column.is_slow);
-}
-
-#[test]
-fn nothing_crosses_a_boundary_between_two_nodes() {
-    run(2, |_| true);
-}
-
 fn run(nodes: usize, is_selected: fn(&Column) -> bool) {
     let tables = Tables::read();
     let only = std::env::var("MEERKAT_COLUMN").unwrap_or_default();
@@ -97,4 +87,18 @@ fn vacuous_rows(
     let stanzas = stanzas.filter(|_| listed.is_empty()).map(|row| &row.name);
     let vacuous = stanzas.chain(listed).filter(|it| !crossing.contains(it));
     vacuous.map(|it| format!("{it} has no effect")).collect()
+}
+
+mod long {
+    use super::*;
+
+    #[test]
+    fn nothing_crosses_the_slow_columns() {
+        run(1, |column| column.is_slow);
+    }
+
+    #[test]
+    fn nothing_crosses_a_boundary_between_two_nodes() {
+        run(2, |_| true);
+    }
 }

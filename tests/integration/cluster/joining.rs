@@ -282,21 +282,25 @@ fn nodes_with_certificates_from_one_ca_form_a_cluster() {
         .for_each(|server| until(server, |server| up(server).len() == 2));
 }
 
-/// Without the message, the join would hang with no explanation on either node.
-#[test]
-fn unresolvable_address_is_reported_on_both_nodes() {
-    let nodes = ProcessCluster::new(45);
-    let first = nodes.start(0);
-    first.started();
-    let mut second = ProcessServer::absent();
-    nodes.run(
-        &mut second,
-        1,
-        &[("MEERKAT__CLUSTER__ADVERTISE", "meerkat-1.invalid:4369")],
-    );
-    let expected = "failed to resolve meerkat-1.invalid:4369";
-    for server in [&first, &second] {
-        until(server, |server| server.log().contains(expected));
+mod long {
+    use super::*;
+
+    /// Without the message, the join would hang with no explanation on either node.
+    #[test]
+    fn unresolvable_address_is_reported_on_both_nodes() {
+        let nodes = ProcessCluster::new(45);
+        let first = nodes.start(0);
+        first.started();
+        let mut second = ProcessServer::absent();
+        nodes.run(
+            &mut second,
+            1,
+            &[("MEERKAT__CLUSTER__ADVERTISE", "meerkat-1.invalid:4369")],
+        );
+        let expected = "failed to resolve meerkat-1.invalid:4369";
+        for server in [&first, &second] {
+            until(server, |server| server.log().contains(expected));
+        }
+        assert!(first.ctl(&["cluster", "list"]).done().contains(expected));
     }
-    assert!(first.ctl(&["cluster", "list"]).done().contains(expected));
 }

@@ -12,103 +12,6 @@ fn names(server: &ProcessServer) -> Vec<String> {
 }
 
 #[test]
-fn a_node_leaves_and_joins_again_as_a_new_one() {
-    let cluster = ProcessCluster::new(11);
-    let servers = cluster.joined(3);
-    let before = up(&servers[0]);
-    let output = servers[2].ctl(&["leave_cluster", "-f"]).done();
-    assert_eq!(
-        output,
-        format!("{} has left the cluster\n", ProcessCluster::name(2))
-    );
-    for server in &servers[..2] {
-        until(server, |server| up(server).len() == 2);
-    }
-    let output = servers[2].ctl(&["started", "--timeout", "1"]);
-    assert!(
-        output.code == 1 && output.error.contains("has left the cluster"),
-        "{}",
-        output.error
-    );
-    // A client tries the next address only if its stream does not open.
-    until(&servers[2], |server| {
-        let login = BlockingClient::try_login(server.client_port(), "juliet", "balcony");
-        matches!(login, Err(ClientError::Closed | ClientError::Io(_)))
-    });
-
-    servers[2]
-        .ctl(&["join_cluster", "-f", &ProcessCluster::name(0)])
-        .done();
-    until(&servers[2], |server| {
-        server.ctl(&["started", "--timeout", "1"]).code == 0
-    });
-    for server in &servers {
-        until(server, |server| up(server).len() == 3);
-    }
-    let id = |nodes: &[(u64, String)]| {
-        nodes
-            .iter()
-            .find(|(_, name)| *name == ProcessCluster::name(2))
-            .map(|(id, _)| *id)
-    };
-    assert!(id(&up(&servers[0])) > id(&before), "the node has a new ID");
-}
-
-#[test]
-fn node_removed_while_down_detects_it_and_stays_out() {
-    let nodes = ProcessCluster::new(12);
-    let mut servers = nodes.joined(3);
-    let output = servers[0].ctl(&["cluster", "remove", &ProcessCluster::name(2)]);
-    assert!(
-        output.code == 1 && output.error.contains("is up"),
-        "{}",
-        output.error
-    );
-    stop(&mut servers[2]);
-    let output = servers[0]
-        .ctl(&["remove_from_cluster", "-f", &ProcessCluster::name(2)])
-        .done();
-    assert_eq!(
-        output,
-        format!("{} was removed from the cluster\n", ProcessCluster::name(2))
-    );
-    for server in &servers[..2] {
-        until(server, |server| {
-            names(server) == [ProcessCluster::name(0), ProcessCluster::name(1)]
-                || names(server).len() == 2
-        });
-    }
-    nodes.run(&mut servers[2], 2, &[]);
-    until(&servers[2], |server| server.socket().exists());
-    let output = servers[2].ctl(&["started", "--timeout", "2"]);
-    assert!(
-        output.code == 1 && output.error.contains("was removed from the cluster"),
-        "{}",
-        output.error
-    );
-    assert_eq!(
-        servers[2].json(&["cluster", "status"])["cluster"]["status"]["state"],
-        "out"
-    );
-    assert_eq!(up(&servers[0]).len(), 2);
-    let output = servers[0].ctl(&["cluster", "remove", "meerkat@nowhere"]);
-    assert_eq!(
-        (output.code, output.error.as_str()),
-        (1, "there is no node meerkat@nowhere in the cluster\n")
-    );
-
-    servers[2]
-        .ctl(&["cluster", "join", &ProcessCluster::name(1)])
-        .done();
-    until(&servers[2], |server| {
-        server.ctl(&["started", "--timeout", "1"]).code == 0
-    });
-    for server in &servers {
-        until(server, |server| up(server).len() == 3);
-    }
-}
-
-#[test]
 fn leader_transfers_leadership_and_leaves() {
     let nodes = ProcessCluster::new(13);
     let servers = nodes.joined(3);
@@ -160,46 +63,147 @@ fn either_of_two_nodes_accepts_logins_while_the_other_is_stopped() {
     }
 }
 
-/// The leader is stopped before the cluster has detected that another node is down. It does not
-/// wait for that node, and its clients receive a stream error.
-#[test]
-fn a_leader_that_stops_after_another_node_exits_in_time() {
-    let nodes = ProcessCluster::new(15);
-    let mut servers = nodes.joined(3);
-    servers[0].account("juliet");
-    until(&servers[0], |server| voters(server) == 3);
-    let second = leader(&servers);
-    let first = if second == 0 { 1 } else { 0 };
-    let client = BlockingClient::login(servers[second].client_port(), "juliet", "balcony");
-    stop(&mut servers[first]);
-    let started = Instant::now();
-    servers[second].signal("-TERM");
-    assert!(client.rest().contains("<system-shutdown"));
-    assert_eq!(servers[second].wait(), Some(0), "{}", servers[second].log());
-    speed::assert_under("the stop", started.elapsed(), Duration::from_secs(15));
-}
+mod long {
+    use super::*;
 
-#[test]
-fn node_removal_requires_a_quorum() {
-    let nodes = ProcessCluster::new(16);
-    let mut servers = nodes.joined(3);
-    until(&servers[0], |server| voters(server) == 3);
-    for server in &mut servers[1..] {
-        server.signal("-KILL");
-        server.wait();
+    #[test]
+    fn a_node_leaves_and_joins_again_as_a_new_one() {
+        let cluster = ProcessCluster::new(11);
+        let servers = cluster.joined(3);
+        let before = up(&servers[0]);
+        let output = servers[2].ctl(&["leave_cluster", "-f"]).done();
+        assert_eq!(
+            output,
+            format!("{} has left the cluster\n", ProcessCluster::name(2))
+        );
+        for server in &servers[..2] {
+            until(server, |server| up(server).len() == 2);
+        }
+        let output = servers[2].ctl(&["started", "--timeout", "1"]);
+        assert!(
+            output.code == 1 && output.error.contains("has left the cluster"),
+            "{}",
+            output.error
+        );
+        // A client tries the next address only if its stream does not open.
+        until(&servers[2], |server| {
+            let login = BlockingClient::try_login(server.client_port(), "juliet", "balcony");
+            matches!(login, Err(ClientError::Closed | ClientError::Io(_)))
+        });
+
+        servers[2]
+            .ctl(&["join_cluster", "-f", &ProcessCluster::name(0)])
+            .done();
+        until(&servers[2], |server| {
+            server.ctl(&["started", "--timeout", "1"]).code == 0
+        });
+        for server in &servers {
+            until(server, |server| up(server).len() == 3);
+        }
+        let id = |nodes: &[(u64, String)]| {
+            nodes
+                .iter()
+                .find(|(_, name)| *name == ProcessCluster::name(2))
+                .map(|(id, _)| *id)
+        };
+        assert!(id(&up(&servers[0])) > id(&before), "the node has a new ID");
     }
-    until(&servers[0], |server| {
-        server.json(&["cluster", "status"])["cluster"]["status"]["quorum"] == false
-    });
-    let output = servers[0]
-        .ctl(&["cluster", "remove", "--force", &ProcessCluster::name(2)])
-        .refused();
-    assert!(output.starts_with("the cluster has no quorum"), "{output}");
-    for number in [1, 2] {
-        nodes.run(&mut servers[usize::from(number)], number, &[]);
+
+    #[test]
+    fn node_removed_while_down_detects_it_and_stays_out() {
+        let nodes = ProcessCluster::new(12);
+        let mut servers = nodes.joined(3);
+        let output = servers[0].ctl(&["cluster", "remove", &ProcessCluster::name(2)]);
+        assert!(
+            output.code == 1 && output.error.contains("is up"),
+            "{}",
+            output.error
+        );
+        stop(&mut servers[2]);
+        let output = servers[0]
+            .ctl(&["remove_from_cluster", "-f", &ProcessCluster::name(2)])
+            .done();
+        assert_eq!(
+            output,
+            format!("{} was removed from the cluster\n", ProcessCluster::name(2))
+        );
+        for server in &servers[..2] {
+            until(server, |server| {
+                names(server) == [ProcessCluster::name(0), ProcessCluster::name(1)]
+                    || names(server).len() == 2
+            });
+        }
+        nodes.run(&mut servers[2], 2, &[]);
+        until(&servers[2], |server| server.socket().exists());
+        let output = servers[2].ctl(&["started", "--timeout", "2"]);
+        assert!(
+            output.code == 1 && output.error.contains("was removed from the cluster"),
+            "{}",
+            output.error
+        );
+        assert_eq!(
+            servers[2].json(&["cluster", "status"])["cluster"]["status"]["state"],
+            "out"
+        );
+        assert_eq!(up(&servers[0]).len(), 2);
+        let output = servers[0].ctl(&["cluster", "remove", "meerkat@nowhere"]);
+        assert_eq!(
+            (output.code, output.error.as_str()),
+            (1, "there is no node meerkat@nowhere in the cluster\n")
+        );
+
+        servers[2]
+            .ctl(&["cluster", "join", &ProcessCluster::name(1)])
+            .done();
+        until(&servers[2], |server| {
+            server.ctl(&["started", "--timeout", "1"]).code == 0
+        });
+        for server in &servers {
+            until(server, |server| up(server).len() == 3);
+        }
     }
-    for server in &servers {
-        server.started();
-        until(server, |server| up(server).len() == 3);
+
+    /// The leader is stopped before the cluster has detected that another node is down. It does not
+    /// wait for that node, and its clients receive a stream error.
+    #[test]
+    fn a_leader_that_stops_after_another_node_exits_in_time() {
+        let nodes = ProcessCluster::new(15);
+        let mut servers = nodes.joined(3);
+        servers[0].account("juliet");
+        until(&servers[0], |server| voters(server) == 3);
+        let second = leader(&servers);
+        let first = if second == 0 { 1 } else { 0 };
+        let client = BlockingClient::login(servers[second].client_port(), "juliet", "balcony");
+        stop(&mut servers[first]);
+        let started = Instant::now();
+        servers[second].signal("-TERM");
+        assert!(client.rest().contains("<system-shutdown"));
+        assert_eq!(servers[second].wait(), Some(0), "{}", servers[second].log());
+        speed::assert_under("the stop", started.elapsed(), Duration::from_secs(15));
+    }
+
+    #[test]
+    fn node_removal_requires_a_quorum() {
+        let nodes = ProcessCluster::new(16);
+        let mut servers = nodes.joined(3);
+        until(&servers[0], |server| voters(server) == 3);
+        for server in &mut servers[1..] {
+            server.signal("-KILL");
+            server.wait();
+        }
+        until(&servers[0], |server| {
+            server.json(&["cluster", "status"])["cluster"]["status"]["quorum"] == false
+        });
+        let output = servers[0]
+            .ctl(&["cluster", "remove", "--force", &ProcessCluster::name(2)])
+            .refused();
+        assert!(output.starts_with("the cluster has no quorum"), "{output}");
+        for number in [1, 2] {
+            nodes.run(&mut servers[usize::from(number)], number, &[]);
+        }
+        for server in &servers {
+            server.started();
+            until(server, |server| up(server).len() == 3);
+        }
     }
 }

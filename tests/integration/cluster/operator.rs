@@ -245,80 +245,84 @@ pub fn bootstrap_stopped(
     run(command, "")
 }
 
-#[test]
-fn bootstrap_recreates_the_cluster_after_most_disks_are_lost() {
-    let nodes = ProcessCluster::new(32);
-    let mut servers = nodes.joined(3);
-    for name in ["juliet", "romeo"] {
-        servers[0].account(name);
-    }
-    let mut romeo = BlockingClient::login(servers[0].client_port(), "romeo", "orchard");
-    romeo.send("<message to='juliet@localhost' type='chat'><body>wait for me</body></message><iq type='get' id='p' to='localhost'><ping xmlns='urn:xmpp:ping'/></iq>");
-    romeo.read_until("id='p'");
-    until(&servers[0], |server| status(server)["voters"] == 3);
-    let output = servers[0]
-        .ctl(&["cluster", "bootstrap", "--force"])
-        .refused();
-    assert!(
-        output.starts_with("the cluster has quorum and "),
-        "{output}"
-    );
-    drop(romeo);
+mod long {
+    use super::*;
 
-    let (left, lost) = servers.split_at_mut(1);
-    let left = &mut left[0];
-    let before = status(left)["identity"].clone();
-    lost.iter_mut().for_each(kill_and_lose_the_disk);
-    until(left, |server| status(server)["quorum"] == false);
-    let output = left.ctl(&["cluster", "bootstrap"]).refused();
-    assert!(
-        output.contains("--force")
-            && output.contains(&ProcessCluster::name(1))
-            && output.contains(&ProcessCluster::name(2)),
-        "{output}"
-    );
-    let output = left.ctl(&["cluster", "bootstrap", "--force"]).done();
-    assert!(
-        output.contains("is restarting to re-create the cluster as its only member"),
-        "{output}"
-    );
-    until(left, |server| {
-        server
-            .log()
-            .contains("re-created the cluster with this node as its only member")
-    });
-    left.started();
-    until(left, |server| up(server).len() == 1);
-    assert_eq!(status(left)["nodes"], 1);
-    assert_ne!(status(left)["identity"], before);
-    let mut juliet = BlockingClient::login(left.client_port(), "juliet", "balcony");
-    juliet.appear();
-    juliet.read_until("wait for me");
-    for (number, server) in (1..).zip(lost.iter_mut()) {
-        nodes.run(server, number, &[]);
-        server.started();
-    }
-    for server in lost.iter() {
-        until(server, |server| up(server).len() == 3);
-    }
+    #[test]
+    fn bootstrap_recreates_the_cluster_after_most_disks_are_lost() {
+        let nodes = ProcessCluster::new(32);
+        let mut servers = nodes.joined(3);
+        for name in ["juliet", "romeo"] {
+            servers[0].account(name);
+        }
+        let mut romeo = BlockingClient::login(servers[0].client_port(), "romeo", "orchard");
+        romeo.send("<message to='juliet@localhost' type='chat'><body>wait for me</body></message><iq type='get' id='p' to='localhost'><ping xmlns='urn:xmpp:ping'/></iq>");
+        romeo.read_until("id='p'");
+        until(&servers[0], |server| status(server)["voters"] == 3);
+        let output = servers[0]
+            .ctl(&["cluster", "bootstrap", "--force"])
+            .refused();
+        assert!(
+            output.starts_with("the cluster has quorum and "),
+            "{output}"
+        );
+        drop(romeo);
 
-    // Repeat the recovery with a stopped server.
-    lost.iter_mut().for_each(kill_and_lose_the_disk);
-    left.signal("-KILL");
-    left.wait();
-    let output = bootstrap_stopped(&nodes, left, 0, &[]).refused();
-    assert!(output.contains("--force"), "{output}");
-    let output = bootstrap_stopped(&nodes, left, 0, &["--force"]).done();
-    assert!(
-        output.contains("has re-created the cluster as its only member"),
-        "{output}"
-    );
-    nodes.run(left, 0, &[]);
-    left.started();
-    assert_eq!(up(left).len(), 1);
-    nodes.run(&mut lost[1], 2, &[]);
-    lost[1].started();
-    until(&lost[1], |server| up(server).len() == 2);
-    let mut juliet = BlockingClient::login(lost[1].client_port(), "juliet", "balcony");
-    juliet.appear();
+        let (left, lost) = servers.split_at_mut(1);
+        let left = &mut left[0];
+        let before = status(left)["identity"].clone();
+        lost.iter_mut().for_each(kill_and_lose_the_disk);
+        until(left, |server| status(server)["quorum"] == false);
+        let output = left.ctl(&["cluster", "bootstrap"]).refused();
+        assert!(
+            output.contains("--force")
+                && output.contains(&ProcessCluster::name(1))
+                && output.contains(&ProcessCluster::name(2)),
+            "{output}"
+        );
+        let output = left.ctl(&["cluster", "bootstrap", "--force"]).done();
+        assert!(
+            output.contains("is restarting to re-create the cluster as its only member"),
+            "{output}"
+        );
+        until(left, |server| {
+            server
+                .log()
+                .contains("re-created the cluster with this node as its only member")
+        });
+        left.started();
+        until(left, |server| up(server).len() == 1);
+        assert_eq!(status(left)["nodes"], 1);
+        assert_ne!(status(left)["identity"], before);
+        let mut juliet = BlockingClient::login(left.client_port(), "juliet", "balcony");
+        juliet.appear();
+        juliet.read_until("wait for me");
+        for (number, server) in (1..).zip(lost.iter_mut()) {
+            nodes.run(server, number, &[]);
+            server.started();
+        }
+        for server in lost.iter() {
+            until(server, |server| up(server).len() == 3);
+        }
+
+        // Repeat the recovery with a stopped server.
+        lost.iter_mut().for_each(kill_and_lose_the_disk);
+        left.signal("-KILL");
+        left.wait();
+        let output = bootstrap_stopped(&nodes, left, 0, &[]).refused();
+        assert!(output.contains("--force"), "{output}");
+        let output = bootstrap_stopped(&nodes, left, 0, &["--force"]).done();
+        assert!(
+            output.contains("has re-created the cluster as its only member"),
+            "{output}"
+        );
+        nodes.run(left, 0, &[]);
+        left.started();
+        assert_eq!(up(left).len(), 1);
+        nodes.run(&mut lost[1], 2, &[]);
+        lost[1].started();
+        until(&lost[1], |server| up(server).len() == 2);
+        let mut juliet = BlockingClient::login(lost[1].client_port(), "juliet", "balcony");
+        juliet.appear();
+    }
 }

@@ -68,34 +68,39 @@ fn node_with_a_rolled_back_log_rejoins_with_a_new_id() {
     ));
 }
 
-/// The snapshot is too recent for the position in the database to reveal it.
-#[test]
-fn node_whose_log_differs_from_its_reverted_leaders_rejoins_with_a_new_id() {
-    let nodes = ProcessCluster::new(216);
-    let mut servers = nodes.joined(2);
-    let before = id(&servers[0], 1);
-    let log_in =
-        |server: &ProcessServer| BlockingClient::login(server.client_port(), "juliet", "balcony");
-    servers[0].account("juliet");
-    let snapshot = copy_data(&servers[0]);
-    let _session = log_in(&servers[1]);
-    kill(&mut servers[0]);
-    restore_data(&servers[0], &snapshot);
+mod long {
+    use super::*;
 
-    nodes.run(&mut servers[0], 0, &[]);
-    servers[0].started();
-    until(&servers[0], |server| id(server, 1) > before);
-    assert!(servers[1].log().contains("has diverged"));
-    servers[1].started();
-    drop(log_in(&servers[1]));
-}
+    /// The snapshot is too recent for the position in the database to reveal it.
+    #[test]
+    fn node_whose_log_differs_from_its_reverted_leaders_rejoins_with_a_new_id() {
+        let nodes = ProcessCluster::new(216);
+        let mut servers = nodes.joined(2);
+        let before = id(&servers[0], 1);
+        let log_in = |server: &ProcessServer| {
+            BlockingClient::login(server.client_port(), "juliet", "balcony")
+        };
+        servers[0].account("juliet");
+        let snapshot = copy_data(&servers[0]);
+        let _session = log_in(&servers[1]);
+        kill(&mut servers[0]);
+        restore_data(&servers[0], &snapshot);
 
-#[test]
-fn clone_exits_and_leaves_its_original_a_member() {
-    let nodes = ProcessCluster::new(217);
-    let servers = nodes.joined(2);
-    let mut clone = nodes.start_clone(&servers[1], 1);
-    assert_eq!(clone.wait(), Some(2), "{}", clone.log());
-    assert!(clone.log().contains(&nodes.address(1)));
-    assert_eq!(up(&servers[0]).len(), 2);
+        nodes.run(&mut servers[0], 0, &[]);
+        servers[0].started();
+        until(&servers[0], |server| id(server, 1) > before);
+        assert!(servers[1].log().contains("has diverged"));
+        servers[1].started();
+        drop(log_in(&servers[1]));
+    }
+
+    #[test]
+    fn clone_exits_and_leaves_its_original_a_member() {
+        let nodes = ProcessCluster::new(217);
+        let servers = nodes.joined(2);
+        let mut clone = nodes.start_clone(&servers[1], 1);
+        assert_eq!(clone.wait(), Some(2), "{}", clone.log());
+        assert!(clone.log().contains(&nodes.address(1)));
+        assert_eq!(up(&servers[0]).len(), 2);
+    }
 }

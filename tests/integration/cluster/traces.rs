@@ -81,52 +81,56 @@ fn a_trace_follows_its_stanza_to_other_nodes() {
     assert!(!collector.everything().contains("wherefore"));
 }
 
-#[test]
-fn a_trace_outlives_an_outage_of_the_collector_and_a_restart() {
-    let collector = Collector::start();
-    let variables = [
-        &collector.variables()[..],
-        &[("MEERKAT__CLUSTER__NODE", "meerkat@one")],
-    ]
-    .concat();
-    let mut server = ProcessServer::start_with(&variables);
-    server.account("juliet");
-    let send = |server: &ProcessServer, id: &str| {
-        let stanza =
-            message(id, "juliet@localhost").replace("<message", "<message from='localhost'");
-        server
-            .ctl(&["stanza", "sendStanza", "--stanza", &stanza])
-            .done()
-    };
-    collector.answer_with(StatusCode::SERVICE_UNAVAILABLE);
-    send(&server, "first");
-    until(&server, |server| {
-        server
-            .log()
-            .contains("failed to export spans to tracing.endpoint")
-    });
-    collector.answer_with(StatusCode::OK);
-    collector.expect("first", &["route message on one", "  save on one"]);
-    assert!(
-        server
-            .ctl(&["doctor"])
-            .out
-            .contains("/v1/traces accepts an export without spans")
-    );
+mod long {
+    use super::*;
 
-    send(&server, "waits");
-    stop(&mut server);
-    server.run(&variables);
-    server.started();
-    let mut juliet = BlockingClient::login(server.client_port(), "juliet", "j");
-    juliet.appear();
-    collector.expect(
-        "waits",
-        &[
-            "route message on one",
-            "  acknowledge on one juliet@localhost/j",
-            "  deliver on one juliet@localhost/j",
-            "  save on one",
-        ],
-    );
+    #[test]
+    fn a_trace_outlives_an_outage_of_the_collector_and_a_restart() {
+        let collector = Collector::start();
+        let variables = [
+            &collector.variables()[..],
+            &[("MEERKAT__CLUSTER__NODE", "meerkat@one")],
+        ]
+        .concat();
+        let mut server = ProcessServer::start_with(&variables);
+        server.account("juliet");
+        let send = |server: &ProcessServer, id: &str| {
+            let stanza =
+                message(id, "juliet@localhost").replace("<message", "<message from='localhost'");
+            server
+                .ctl(&["stanza", "sendStanza", "--stanza", &stanza])
+                .done()
+        };
+        collector.answer_with(StatusCode::SERVICE_UNAVAILABLE);
+        send(&server, "first");
+        until(&server, |server| {
+            server
+                .log()
+                .contains("failed to export spans to tracing.endpoint")
+        });
+        collector.answer_with(StatusCode::OK);
+        collector.expect("first", &["route message on one", "  save on one"]);
+        assert!(
+            server
+                .ctl(&["doctor"])
+                .out
+                .contains("/v1/traces accepts an export without spans")
+        );
+
+        send(&server, "waits");
+        stop(&mut server);
+        server.run(&variables);
+        server.started();
+        let mut juliet = BlockingClient::login(server.client_port(), "juliet", "j");
+        juliet.appear();
+        collector.expect(
+            "waits",
+            &[
+                "route message on one",
+                "  acknowledge on one juliet@localhost/j",
+                "  deliver on one juliet@localhost/j",
+                "  save on one",
+            ],
+        );
+    }
 }

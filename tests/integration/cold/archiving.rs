@@ -215,31 +215,35 @@ async fn move_is_invisible_to_concurrent_readers_and_writers() {
     }
 }
 
-/// The database answers no read of messages for three lease periods.
-#[tokio::test]
-async fn move_ends_under_a_lease_of_one_second() {
-    let fixture = Fixture::new(Kind::Postgres).await;
-    let before = fixture.now - 60 * DAY;
-    let movable = fixture.cold.movable(before).await.expect("counts");
-    let second = std::time::Duration::from_secs(1);
-    let mut job_lease = fixture.job_lease().with_duration(second);
-    let first = job_lease.acquire().await.expect("asks");
-    // The lock must precede the move. Otherwise it may block a transaction under the lease, which
-    // in turn blocks the renewal (docs/development/design/postgres.md).
-    let mut blocker = PgConnection::connect(&fixture.url).await.expect("connects");
-    let lock = sqlx::raw_sql("BEGIN; LOCK TABLE message").execute(&mut blocker);
-    lock.await.expect("locks");
-    let (unlocked, moved) = tokio::join!(
-        sqlx::raw_sql("SELECT pg_sleep(3); COMMIT").execute(&mut blocker),
-        fixture
-            .cold
-            .move_before(&mut job_lease, before, fixture.now)
-    );
-    unlocked.expect("unlocks");
-    let moved = moved.expect("moves").expect("it holds the lease");
-    assert_eq!(
-        (moved.files, moved.entries),
-        (movable.files, movable.entries)
-    );
-    assert_eq!(job_lease.acquire().await, Ok(first));
+mod long {
+    use super::*;
+
+    /// The database answers no read of messages for three lease periods.
+    #[tokio::test]
+    async fn move_ends_under_a_lease_of_one_second() {
+        let fixture = Fixture::new(Kind::Postgres).await;
+        let before = fixture.now - 60 * DAY;
+        let movable = fixture.cold.movable(before).await.expect("counts");
+        let second = std::time::Duration::from_secs(1);
+        let mut job_lease = fixture.job_lease().with_duration(second);
+        let first = job_lease.acquire().await.expect("asks");
+        // The lock must precede the move. Otherwise it may block a transaction under the lease, which
+        // in turn blocks the renewal (docs/development/design/postgres.md).
+        let mut blocker = PgConnection::connect(&fixture.url).await.expect("connects");
+        let lock = sqlx::raw_sql("BEGIN; LOCK TABLE message").execute(&mut blocker);
+        lock.await.expect("locks");
+        let (unlocked, moved) = tokio::join!(
+            sqlx::raw_sql("SELECT pg_sleep(3); COMMIT").execute(&mut blocker),
+            fixture
+                .cold
+                .move_before(&mut job_lease, before, fixture.now)
+        );
+        unlocked.expect("unlocks");
+        let moved = moved.expect("moves").expect("it holds the lease");
+        assert_eq!(
+            (moved.files, moved.entries),
+            (movable.files, movable.entries)
+        );
+        assert_eq!(job_lease.acquire().await, Ok(first));
+    }
 }

@@ -4,9 +4,6 @@
 mod conversation;
 mod fixture;
 mod full;
-mod kill;
-mod logins;
+mod long;
 mod msk;
-mod removal;
-mod secure;
 mod webhooks;

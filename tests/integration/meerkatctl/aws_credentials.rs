@@ -104,98 +104,6 @@ fn until(server: &ProcessServer, mut is_so: impl FnMut() -> bool) {
     block_until!(Duration::from_mins(1), is_so(), "{}", server.log());
 }
 
-/// versitygw checks the signatures. It rejects session tokens that it did not issue, so they are
-/// empty here.
-#[test]
-fn every_source_signs_requests_that_s3_accepts() {
-    let s3 = S3Server::shared();
-    let folder = tempfile::TempDir::new().expect("a directory");
-    let endpoint = format!("http://127.0.0.1:{}", s3.port());
-    let bucket = s3.bucket();
-    let access_key = ACCESS_KEY.to_owned();
-    let secret_key = SECRET_KEY.to_owned();
-    let aws = CredentialServices::start(Some(Session {
-        access_key,
-        secret_key,
-        token: String::new(),
-        seconds: 3600,
-    }));
-    let profile = folder.path().join("credentials");
-    let text =
-        format!("[chat]\naws_access_key_id = {ACCESS_KEY}\naws_secret_access_key = {SECRET_KEY}\n");
-    std::fs::write(&profile, text).expect("writes");
-    let profile = vec![
-        ("AWS_SHARED_CREDENTIALS_FILE", profile.display().to_string()),
-        ("AWS_PROFILE", "chat".to_owned()),
-    ];
-    // Each source takes precedence over the later ones.
-    let mut variables = Variables::new();
-    for (source, more) in [
-        ("the EC2 instance role", aws.instance()),
-        ("the container credentials endpoint", aws.ecs()),
-        (
-            "the container credentials endpoint",
-            aws.pod_identity(folder.path()),
-        ),
-        ("the web identity role", aws.web_identity(folder.path())),
-        ("the AWS profile", profile),
-        ("the environment", environment(ACCESS_KEY, SECRET_KEY)),
-    ] {
-        variables.extend(more);
-        let server = start(&endpoint, &bucket, &variables, &[]);
-        // On a busy machine the mock may miss the SDK's time limit of one second.
-        until(&server, || server.ctl(&["upload", "test"]).code == 0);
-        until(&server, || {
-            finding(&server, "s3 credentials").starts_with("ok ")
-        });
-        assert!(
-            server
-                .log()
-                .contains(&format!("loaded AWS credentials source={source}")),
-            "{}",
-            server.log()
-        );
-        assert!(!server.log().contains(SECRET_KEY) && !server.log().contains(WORKLOAD_TOKEN));
-    }
-    let server = start(&endpoint, &bucket, &environment(ACCESS_KEY, "wrong"), &[]);
-    let refused = server.ctl(&["upload", "test"]).refused();
-    assert!(
-        refused.contains("rejects the credentials from the environment"),
-        "{refused}"
-    );
-}
-
-#[test]
-fn temporary_credentials_are_refreshed_and_outlast_an_outage_of_their_source() {
-    let (endpoint, last) = lenient_s3();
-    let aws = CredentialServices::start(session("ONE", 4));
-    let server = start(&endpoint, "files", &aws.ecs(), &[]);
-    let signs_as = |name: &str| {
-        server.ctl(&["upload", "test"]).done();
-        let last = last.lock();
-        last.contains(&format!("Credential=ASIA{name}/"))
-            && last.ends_with(&format!(" token+{name}/="))
-    };
-    assert!(signs_as("ONE"));
-    aws.issue(session("TWO", 16));
-    until(&server, || signs_as("TWO"));
-
-    aws.issue(None);
-    until(&server, || {
-        assert!(signs_as("TWO"));
-        server.log().contains("failed to load AWS credentials")
-    });
-    until(&server, || {
-        server
-            .ctl(&["upload", "test"])
-            .error
-            .contains("from the container credentials endpoint")
-    });
-    aws.issue(session("THREE", 3600));
-    until(&server, || server.ctl(&["upload", "test"]).code == 0);
-    assert!(signs_as("THREE"));
-}
-
 #[test]
 fn a_presigned_url_has_the_session_token_and_does_not_outlive_it() {
     let (endpoint, _) = lenient_s3();
@@ -321,5 +229,102 @@ fn missing_credentials_are_explained() {
                 "{text}"
             );
         }
+    }
+}
+
+mod long {
+    use super::*;
+
+    /// versitygw checks the signatures. It rejects session tokens that it did not issue, so they are
+    /// empty here.
+    #[test]
+    fn every_source_signs_requests_that_s3_accepts() {
+        let s3 = S3Server::shared();
+        let folder = tempfile::TempDir::new().expect("a directory");
+        let endpoint = format!("http://127.0.0.1:{}", s3.port());
+        let bucket = s3.bucket();
+        let access_key = ACCESS_KEY.to_owned();
+        let secret_key = SECRET_KEY.to_owned();
+        let aws = CredentialServices::start(Some(Session {
+            access_key,
+            secret_key,
+            token: String::new(),
+            seconds: 3600,
+        }));
+        let profile = folder.path().join("credentials");
+        let text = format!(
+            "[chat]\naws_access_key_id = {ACCESS_KEY}\naws_secret_access_key = {SECRET_KEY}\n"
+        );
+        std::fs::write(&profile, text).expect("writes");
+        let profile = vec![
+            ("AWS_SHARED_CREDENTIALS_FILE", profile.display().to_string()),
+            ("AWS_PROFILE", "chat".to_owned()),
+        ];
+        // Each source takes precedence over the later ones.
+        let mut variables = Variables::new();
+        for (source, more) in [
+            ("the EC2 instance role", aws.instance()),
+            ("the container credentials endpoint", aws.ecs()),
+            (
+                "the container credentials endpoint",
+                aws.pod_identity(folder.path()),
+            ),
+            ("the web identity role", aws.web_identity(folder.path())),
+            ("the AWS profile", profile),
+            ("the environment", environment(ACCESS_KEY, SECRET_KEY)),
+        ] {
+            variables.extend(more);
+            let server = start(&endpoint, &bucket, &variables, &[]);
+            // On a busy machine the mock may miss the SDK's time limit of one second.
+            until(&server, || server.ctl(&["upload", "test"]).code == 0);
+            until(&server, || {
+                finding(&server, "s3 credentials").starts_with("ok ")
+            });
+            assert!(
+                server
+                    .log()
+                    .contains(&format!("loaded AWS credentials source={source}")),
+                "{}",
+                server.log()
+            );
+            assert!(!server.log().contains(SECRET_KEY) && !server.log().contains(WORKLOAD_TOKEN));
+        }
+        let server = start(&endpoint, &bucket, &environment(ACCESS_KEY, "wrong"), &[]);
+        let refused = server.ctl(&["upload", "test"]).refused();
+        assert!(
+            refused.contains("rejects the credentials from the environment"),
+            "{refused}"
+        );
+    }
+
+    #[test]
+    fn temporary_credentials_are_refreshed_and_outlast_an_outage_of_their_source() {
+        let (endpoint, last) = lenient_s3();
+        let aws = CredentialServices::start(session("ONE", 4));
+        let server = start(&endpoint, "files", &aws.ecs(), &[]);
+        let signs_as = |name: &str| {
+            server.ctl(&["upload", "test"]).done();
+            let last = last.lock();
+            last.contains(&format!("Credential=ASIA{name}/"))
+                && last.ends_with(&format!(" token+{name}/="))
+        };
+        assert!(signs_as("ONE"));
+        aws.issue(session("TWO", 16));
+        until(&server, || signs_as("TWO"));
+
+        aws.issue(None);
+        until(&server, || {
+            assert!(signs_as("TWO"));
+            server.log().contains("failed to load AWS credentials")
+        });
+        until(&server, || {
+            server
+                .ctl(&["upload", "test"])
+                .error
+                .contains("from the container credentials endpoint")
+        });
+        aws.issue(session("THREE", 3600));
+        until(&server, || server.ctl(&["upload", "test"]).code == 0);
+        assert!(signs_as("THREE"));
     }
 }

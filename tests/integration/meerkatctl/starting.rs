@@ -233,25 +233,29 @@ fn offline_commands_do_not_change_the_cluster_of_a_starting_server() {
     assert!(offline(&["db", "forgetCluster"]).done().contains("Deleted"));
 }
 
-#[test]
-fn doctor_checks_a_server_that_waits_for_its_database() {
-    let mut server = ProcessServer::absent();
-    let text = format!(
-        "[storage.postgres]\nurl = 'postgres://meerkat@127.0.0.1:{}/meerkat'\n",
-        free_port()
-    );
-    let (config, data) = (server.file("waiting.toml", &text), server.data());
-    let [config, data] = [&config, &data].map(|path| path.to_str().expect("UTF-8"));
-    let port = free_port().to_string();
-    server.run(&[("MEERKAT_CONFIG", config), (METRICS_PORT, port.as_str())]);
-    server.wait_for_log("the main store is");
-    let mut doctor = Command::new(&binaries().tool);
-    doctor.args(["doctor", "--config", config, "--data", data]);
-    doctor.env(METRICS_PORT, &port).env_remove("MEERKAT_CTL");
-    let report = run(doctor, "").out;
-    assert!(report.starts_with("FAILED   startup "), "{report}");
-    assert!(report.contains("FAILED   postgres "), "{report}");
-    for text in ["another program", "no server is running"] {
-        assert!(!report.contains(text), "{report}");
+mod long {
+    use super::*;
+
+    #[test]
+    fn doctor_checks_a_server_that_waits_for_its_database() {
+        let mut server = ProcessServer::absent();
+        let text = format!(
+            "[storage.postgres]\nurl = 'postgres://meerkat@127.0.0.1:{}/meerkat'\n",
+            free_port()
+        );
+        let (config, data) = (server.file("waiting.toml", &text), server.data());
+        let [config, data] = [&config, &data].map(|path| path.to_str().expect("UTF-8"));
+        let port = free_port().to_string();
+        server.run(&[("MEERKAT_CONFIG", config), (METRICS_PORT, port.as_str())]);
+        server.wait_for_log("the main store is");
+        let mut doctor = Command::new(&binaries().tool);
+        doctor.args(["doctor", "--config", config, "--data", data]);
+        doctor.env(METRICS_PORT, &port).env_remove("MEERKAT_CTL");
+        let report = run(doctor, "").out;
+        assert!(report.starts_with("FAILED   startup "), "{report}");
+        assert!(report.contains("FAILED   postgres "), "{report}");
+        for text in ["another program", "no server is running"] {
+            assert!(!report.contains(text), "{report}");
+        }
     }
 }

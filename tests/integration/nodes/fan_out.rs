@@ -219,11 +219,6 @@ async fn only_nodes_with_recipients_get_messages_among_5() {
     assert_targeted(5).await;
 }
 
-#[tokio::test(start_paused = true)]
-async fn only_nodes_with_recipients_get_messages_among_50() {
-    assert_targeted(50).await;
-}
-
 /// Logs Juliet in on node 2 while node 1 receives no Raft log entries.
 async fn log_in_unknown_to_node_1(servers: &Servers) -> User {
     servers.cluster.network.cut(node_id(0), node_id(1));
@@ -518,5 +513,14 @@ async fn slow_node_without_sessions_delays_only_changes_that_restrict() {
         servers.cluster.network.heal();
         pause(200).await;
         assert_eq!(has_juliet().await, is_contact, "{change}");
+    }
+}
+
+mod long {
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn only_nodes_with_recipients_get_messages_among_50() {
+        assert_targeted(50).await;
     }
 }

@@ -180,19 +180,6 @@ async fn storm(seed: u64) {
     });
 }
 
-#[test]
-fn notifications_survive_partitions_node_failures_and_stalls() {
-    // The remainder of a storm's seed selects one of the three faults.
-    for seed in seeds(0..2).flat_map(|round| 3 * round..3 * round + 3) {
-        println!("seed {seed}, MEERKAT_SEED={}", seed / 3);
-        let runtime = tokio::runtime::Builder::new_current_thread()
-            .enable_all()
-            .start_paused(true)
-            .build();
-        runtime.expect("a runtime").block_on(storm(seed));
-    }
-}
-
 /// With this seed, the first node is cut off within seconds of no longer being alone.
 #[tokio::test(start_paused = true)]
 async fn first_node_catches_up_after_an_early_partition() {
@@ -214,4 +201,21 @@ async fn slow_client_keeps_its_session_and_gets_the_newest_items() {
         (asleep.screen["tune"], asleep.screen),
         (89, stored(&servers).await)
     );
+}
+
+mod long {
+    use super::*;
+
+    #[test]
+    fn notifications_survive_partitions_node_failures_and_stalls() {
+        // The remainder of a storm's seed selects one of the three faults.
+        for seed in seeds(0..2).flat_map(|round| 3 * round..3 * round + 3) {
+            println!("seed {seed}, MEERKAT_SEED={}", seed / 3);
+            let runtime = tokio::runtime::Builder::new_current_thread()
+                .enable_all()
+                .start_paused(true)
+                .build();
+            runtime.expect("a runtime").block_on(storm(seed));
+        }
+    }
 }

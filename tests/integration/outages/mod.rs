@@ -9,15 +9,13 @@
 //! `MEERKAT_OUTAGE_SECONDS` sets the duration of an outage.
 
 mod components;
-mod conflicts;
-mod disk;
 mod late_start;
 mod live;
 mod load;
+mod long;
 mod pair;
 mod read_only;
 mod rollback;
 mod rooms;
-mod standby;
 mod subscription;
 mod unavailable;

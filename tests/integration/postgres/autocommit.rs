@@ -71,57 +71,61 @@ async fn racing_publishes_keep_the_counters_and_the_quota() {
     }
 }
 
-#[tokio::test]
-async fn publish_without_a_reply_is_applied_once_and_returns_its_result() {
-    let pair = Pair::new().await;
-    let at = create_node(&pair.direct, pair.romeo, "feed").await;
-    // The fourth item needs an eviction, so the statement whose reply is lost changes nothing.
-    for number in 1..=4_u64 {
-        let id = format!("unanswered{number}");
-        let trap = pair.proxy.arm(&id, Fault::SwallowReply, None);
-        let changed = publish(&pair.proxied, &at, &id, 1)
-            .await
-            .expect("publishes");
-        assert!(trap.is_triggered());
-        let stored = sequences(&pair.direct, &at).await;
-        assert!(stored.is_sorted_by(|earlier, later| earlier + 2 == *later));
-        assert_eq!(stored.last(), Some(&changed.counters.sequence));
-        assert_eq!(changed.counters.items, number.min(3));
-        assert_eq!(changed.evicted.len(), usize::from(number == 4));
+mod long {
+    use super::*;
+
+    #[tokio::test]
+    async fn publish_without_a_reply_is_applied_once_and_returns_its_result() {
+        let pair = Pair::new().await;
+        let at = create_node(&pair.direct, pair.romeo, "feed").await;
+        // The fourth item needs an eviction, so the statement whose reply is lost changes nothing.
+        for number in 1..=4_u64 {
+            let id = format!("unanswered{number}");
+            let trap = pair.proxy.arm(&id, Fault::SwallowReply, None);
+            let changed = publish(&pair.proxied, &at, &id, 1)
+                .await
+                .expect("publishes");
+            assert!(trap.is_triggered());
+            let stored = sequences(&pair.direct, &at).await;
+            assert!(stored.is_sorted_by(|earlier, later| earlier + 2 == *later));
+            assert_eq!(stored.last(), Some(&changed.counters.sequence));
+            assert_eq!(changed.counters.items, number.min(3));
+            assert_eq!(changed.evicted.len(), usize::from(number == 4));
+        }
     }
-}
 
-/// By then its sender may have published a newer item through another node.
-#[tokio::test]
-async fn publish_that_arrives_after_it_was_reported_in_doubt_is_not_committed() {
-    let pair = Pair::new().await;
-    let at = create_node(&pair.direct, pair.romeo, "feed").await;
-    let trap = pair.proxy.arm("belated", Fault::Delay, Some(Route::Closed));
-    let published = publish(&pair.proxied, &at, "belated", 1).await;
-    let Err(StoreError::InDoubt(doubt)) = &published else {
-        panic!("{published:?}")
-    };
-    trap.release().await;
-    pair.reconnect();
-    assert_eq!(doubt.outcome().await, Outcome::Aborted);
-    assert!(sequences(&pair.direct, &at).await.is_empty());
-}
-
-#[tokio::test]
-async fn logout_without_a_reply_returns_its_result() {
-    let pair = Pair::new().await;
-    let missing = AccountNumber(u64::MAX >> 1);
-    for (owner, expected) in [
-        (pair.romeo, Ok(WriteResult::Done)),
-        (missing, Err(StoreError::no_owner(missing))),
-    ] {
-        let trap = pair.proxy.arm("unanswered", Fault::SwallowReply, None);
-        let write = Write::SetLastLogout {
-            owner,
-            time: 5,
-            status: "unanswered".to_owned(),
+    /// By then its sender may have published a newer item through another node.
+    #[tokio::test]
+    async fn publish_that_arrives_after_it_was_reported_in_doubt_is_not_committed() {
+        let pair = Pair::new().await;
+        let at = create_node(&pair.direct, pair.romeo, "feed").await;
+        let trap = pair.proxy.arm("belated", Fault::Delay, Some(Route::Closed));
+        let published = publish(&pair.proxied, &at, "belated", 1).await;
+        let Err(StoreError::InDoubt(doubt)) = &published else {
+            panic!("{published:?}")
         };
-        assert_eq!(pair.proxied.write(write).await, expected);
-        assert!(trap.is_triggered());
+        trap.release().await;
+        pair.reconnect();
+        assert_eq!(doubt.outcome().await, Outcome::Aborted);
+        assert!(sequences(&pair.direct, &at).await.is_empty());
+    }
+
+    #[tokio::test]
+    async fn logout_without_a_reply_returns_its_result() {
+        let pair = Pair::new().await;
+        let missing = AccountNumber(u64::MAX >> 1);
+        for (owner, expected) in [
+            (pair.romeo, Ok(WriteResult::Done)),
+            (missing, Err(StoreError::no_owner(missing))),
+        ] {
+            let trap = pair.proxy.arm("unanswered", Fault::SwallowReply, None);
+            let write = Write::SetLastLogout {
+                owner,
+                time: 5,
+                status: "unanswered".to_owned(),
+            };
+            assert_eq!(pair.proxied.write(write).await, expected);
+            assert!(trap.is_triggered());
+        }
     }
 }

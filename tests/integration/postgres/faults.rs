@@ -20,21 +20,6 @@ use sqlx::postgres::PgConnection;
 
 use crate::postgres::fixture::{bare, create, open, open_with_short_timeouts, save, waiting};
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn open_waits_for_a_database_that_starts_late() {
-    let server = PostgresServer::stopped("");
-    let url = server.url("postgres");
-    let opening = tokio::spawn(async move { open(&url).await });
-    tokio::time::sleep(Duration::from_millis(500)).await;
-    assert!(!opening.is_finished());
-    server.control("start");
-    let store = tokio::time::timeout(Duration::from_secs(20), opening)
-        .await
-        .expect("in time")
-        .expect("opens");
-    create(&store, "romeo@example.com").await.expect("creates");
-}
-
 /// Terminates all of the store's connections at irregular intervals, whatever they are doing.
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
 async fn killed_connections_cause_no_loss_or_duplicates() {
@@ -87,52 +72,6 @@ async fn until_primary_is_polled(connection: &mut PgConnection) {
     );
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 4)]
-async fn database_restart_loses_nothing_and_is_overcome_in_time() {
-    let server = Arc::new(PostgresServer::start(""));
-    let store = open_with_short_timeouts(&server.url("postgres")).await;
-    let load = Load::start(&store, 8).await;
-    for word in ["stop", "kill"] {
-        load.saves(30).await;
-        control(&server, word).await;
-        // Longer than the store tries to look up the outcome of a commit.
-        tokio::time::sleep(Duration::from_secs(7)).await;
-        let started = Instant::now();
-        let refused = save(&store, &[load.owner], "while it is away").await;
-        assert_matches!(refused, Err(StoreError::Unavailable(_)));
-        speed::assert_under("the refusal", started.elapsed(), Duration::from_secs(1));
-        let report = refused
-            .map_err(|error| error.to_string())
-            .expect_err("see above");
-        assert!(
-            report.contains(&format!(
-                "127.0.0.1:{} (storage.postgres.url)",
-                server.port()
-            )),
-            "{report}"
-        );
-        assert_matches!(store.health().await, Err(StoreError::Unavailable(_)));
-        control(&server, "start").await;
-        let started = Instant::now();
-        wait_until!(
-            Duration::from_mins(1),
-            store.health().await.is_ok()
-                && save(&store, &[load.owner], &resumed_after(started))
-                    .await
-                    .is_ok(),
-            "the store does not recover"
-        );
-        speed::assert_under("the recovery", started.elapsed(), Duration::from_secs(10));
-    }
-    let report = load.stop().await;
-    println!("{report}");
-    report.check(&store).await;
-    assert!(
-        report.saved.len() > 50 && !report.refused.is_empty(),
-        "{report}"
-    );
-}
-
 fn resumed_after(started: Instant) -> String {
     format!("resumed {:?}", started.elapsed())
 }
@@ -142,35 +81,6 @@ async fn control(server: &Arc<PostgresServer>, word: &'static str) {
     tokio::task::spawn_blocking(move || server.control(word))
         .await
         .expect("it does");
-}
-
-/// Suspends the connections' backend processes at arbitrary points and resumes them later. A commit
-/// that was looked up and not found must not take effect afterwards.
-#[tokio::test(flavor = "multi_thread", worker_threads = 4)]
-async fn hung_connections_cause_no_loss_or_duplicates() {
-    let server = PostgresServer::start("");
-    let url = server.url("postgres");
-    let store = open_with_short_timeouts(&url).await;
-    let load = Load::start(&store, 4).await;
-    let mut watcher = PgConnection::connect(&url).await.expect("connects");
-    for _ in 0..3 {
-        load.saves(20).await;
-        let pids: Vec<i32> = sqlx::query_scalar(
-            "SELECT pid FROM pg_stat_activity WHERE application_name = 'meerkat'",
-        )
-        .fetch_all(&mut watcher)
-        .await
-        .expect("reads");
-        signal(&pids, "STOP");
-        tokio::time::sleep(Duration::from_millis(5500)).await;
-        assert!(pids.iter().any(is_suspended), "no backend hangs: {pids:?}");
-        signal(&pids, "CONT");
-        tokio::time::sleep(Duration::from_millis(500)).await;
-    }
-    let report = load.stop().await;
-    println!("{report}");
-    report.check(&store).await;
-    assert!(report.saved.len() > 50, "{report}");
 }
 
 fn is_suspended(pid: &i32) -> bool {
@@ -227,62 +137,6 @@ async fn read_only_database_rejects_writes_and_recovers() {
         waiting(&store, romeo).await.keys().collect::<Vec<_>>(),
         ["after", "before"]
     );
-}
-
-/// The disk of the tables fills up. The write-ahead log is on another disk.
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn full_disk_rejects_writes_until_space_is_freed() {
-    let folder = tempfile::TempDir::new().expect("a temporary directory");
-    let Some(server) = PostgresServer::with_small_disk(folder.path(), 24) else {
-        meerkat_tests::skip("no permission to mount a disk");
-        return;
-    };
-    let tablespace = format!(
-        "CREATE TABLESPACE small LOCATION '{}'",
-        folder.path().display()
-    );
-    server.execute("postgres", &tablespace).await;
-    server
-        .execute("postgres", "CREATE DATABASE meerkat TABLESPACE small")
-        .await;
-    server
-        .execute(
-            "meerkat",
-            "CREATE TABLE ballast AS SELECT md5(n::text) FROM generate_series(1, 60000) AS n",
-        )
-        .await;
-    let store = open(&server.url("meerkat")).await;
-    let romeo = create(&store, "romeo@example.com").await.expect("creates");
-    let mut saved = BTreeSet::new();
-    let refused = loop {
-        // Compressible data would never fill the disk.
-        let body: String = (0..4000u64)
-            .map(|n| format!("{:x}", (n + saved.len() as u64).pow(5)))
-            .collect();
-        match save(&store, &[romeo], &body).await {
-            Ok(_) => saved.insert(body),
-            Err(refused) => break refused,
-        };
-        assert!(saved.len() < 2000, "the disk is never full");
-    };
-    let StoreError::OutOfSpace(meerkat_storage::Space::Device(report)) = refused else {
-        panic!("{refused:?}")
-    };
-    assert!(
-        report.contains("no disk space is left") && report.contains("storage.postgres.url"),
-        "{report}"
-    );
-    assert_eq!(
-        waiting(&store, romeo)
-            .await
-            .into_keys()
-            .collect::<BTreeSet<_>>(),
-        saved
-    );
-
-    server.execute("meerkat", "DROP TABLE ballast").await;
-    save(&store, &[romeo], "after").await.expect("saves");
-    assert_eq!(waiting(&store, romeo).await.len(), saved.len() + 1);
 }
 
 /// Senders that save messages continuously and record the results.
@@ -437,5 +291,155 @@ impl std::fmt::Display for Report {
             "{saved} messages saved, {refused} refused {:?}, {accounts} accounts created",
             self.reasons
         )
+    }
+}
+
+mod long {
+    use super::*;
+
+    #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+    async fn open_waits_for_a_database_that_starts_late() {
+        let server = PostgresServer::stopped("");
+        let url = server.url("postgres");
+        let opening = tokio::spawn(async move { open(&url).await });
+        tokio::time::sleep(Duration::from_millis(500)).await;
+        assert!(!opening.is_finished());
+        server.control("start");
+        let store = tokio::time::timeout(Duration::from_secs(20), opening)
+            .await
+            .expect("in time")
+            .expect("opens");
+        create(&store, "romeo@example.com").await.expect("creates");
+    }
+
+    #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
+    async fn database_restart_loses_nothing_and_is_overcome_in_time() {
+        let server = Arc::new(PostgresServer::start(""));
+        let store = open_with_short_timeouts(&server.url("postgres")).await;
+        let load = Load::start(&store, 8).await;
+        for word in ["stop", "kill"] {
+            load.saves(30).await;
+            control(&server, word).await;
+            // Longer than the store tries to look up the outcome of a commit.
+            tokio::time::sleep(Duration::from_secs(7)).await;
+            let started = Instant::now();
+            let refused = save(&store, &[load.owner], "while it is away").await;
+            assert_matches!(refused, Err(StoreError::Unavailable(_)));
+            speed::assert_under("the refusal", started.elapsed(), Duration::from_secs(1));
+            let report = refused
+                .map_err(|error| error.to_string())
+                .expect_err("see above");
+            assert!(
+                report.contains(&format!(
+                    "127.0.0.1:{} (storage.postgres.url)",
+                    server.port()
+                )),
+                "{report}"
+            );
+            assert_matches!(store.health().await, Err(StoreError::Unavailable(_)));
+            control(&server, "start").await;
+            let started = Instant::now();
+            wait_until!(
+                Duration::from_mins(1),
+                store.health().await.is_ok()
+                    && save(&store, &[load.owner], &resumed_after(started))
+                        .await
+                        .is_ok(),
+                "the store does not recover"
+            );
+            speed::assert_under("the recovery", started.elapsed(), Duration::from_secs(10));
+        }
+        let report = load.stop().await;
+        println!("{report}");
+        report.check(&store).await;
+        assert!(
+            report.saved.len() > 50 && !report.refused.is_empty(),
+            "{report}"
+        );
+    }
+
+    /// Suspends the connections' backend processes at arbitrary points and resumes them later. A commit
+    /// that was looked up and not found must not take effect afterwards.
+    #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
+    async fn hung_connections_cause_no_loss_or_duplicates() {
+        let server = PostgresServer::start("");
+        let url = server.url("postgres");
+        let store = open_with_short_timeouts(&url).await;
+        let load = Load::start(&store, 4).await;
+        let mut watcher = PgConnection::connect(&url).await.expect("connects");
+        for _ in 0..3 {
+            load.saves(20).await;
+            let pids: Vec<i32> = sqlx::query_scalar(
+                "SELECT pid FROM pg_stat_activity WHERE application_name = 'meerkat'",
+            )
+            .fetch_all(&mut watcher)
+            .await
+            .expect("reads");
+            signal(&pids, "STOP");
+            tokio::time::sleep(Duration::from_millis(5500)).await;
+            assert!(pids.iter().any(is_suspended), "no backend hangs: {pids:?}");
+            signal(&pids, "CONT");
+            tokio::time::sleep(Duration::from_millis(500)).await;
+        }
+        let report = load.stop().await;
+        println!("{report}");
+        report.check(&store).await;
+        assert!(report.saved.len() > 50, "{report}");
+    }
+
+    /// The disk of the tables fills up. The write-ahead log is on another disk.
+    #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+    async fn full_disk_rejects_writes_until_space_is_freed() {
+        let folder = tempfile::TempDir::new().expect("a temporary directory");
+        let Some(server) = PostgresServer::with_small_disk(folder.path(), 24) else {
+            meerkat_tests::skip("no permission to mount a disk");
+            return;
+        };
+        let tablespace = format!(
+            "CREATE TABLESPACE small LOCATION '{}'",
+            folder.path().display()
+        );
+        server.execute("postgres", &tablespace).await;
+        server
+            .execute("postgres", "CREATE DATABASE meerkat TABLESPACE small")
+            .await;
+        server
+            .execute(
+                "meerkat",
+                "CREATE TABLE ballast AS SELECT md5(n::text) FROM generate_series(1, 60000) AS n",
+            )
+            .await;
+        let store = open(&server.url("meerkat")).await;
+        let romeo = create(&store, "romeo@example.com").await.expect("creates");
+        let mut saved = BTreeSet::new();
+        let refused = loop {
+            // Compressible data would never fill the disk.
+            let body: String = (0..4000u64)
+                .map(|n| format!("{:x}", (n + saved.len() as u64).pow(5)))
+                .collect();
+            match save(&store, &[romeo], &body).await {
+                Ok(_) => saved.insert(body),
+                Err(refused) => break refused,
+            };
+            assert!(saved.len() < 2000, "the disk is never full");
+        };
+        let StoreError::OutOfSpace(meerkat_storage::Space::Device(report)) = refused else {
+            panic!("{refused:?}")
+        };
+        assert!(
+            report.contains("no disk space is left") && report.contains("storage.postgres.url"),
+            "{report}"
+        );
+        assert_eq!(
+            waiting(&store, romeo)
+                .await
+                .into_keys()
+                .collect::<BTreeSet<_>>(),
+            saved
+        );
+
+        server.execute("meerkat", "DROP TABLE ballast").await;
+        save(&store, &[romeo], "after").await.expect("saves");
+        assert_eq!(waiting(&store, romeo).await.len(), saved.len() + 1);
     }
 }

@@ -182,33 +182,6 @@ async fn message_that_is_committed_during_a_drop_stays_queued() {
     assert_eq!(queued(&store, romeo).await, [MessageId(7)]);
 }
 
-/// An interrupted build has left an invalid index, and the new build outlasts the lease.
-#[tokio::test]
-async fn partition_job_ends_under_a_lease_of_one_second() {
-    let url = PostgresServer::prepared().await;
-    let store = open_with_short_timeouts(&url).await;
-    let (romeo, juliet) = pair(&store).await;
-    aged(&url, 2, romeo, juliet).await;
-    let slow = "CREATE INDEX waiting_by_id ON waiting ((id + 0));
-        UPDATE pg_index SET indisvalid = false WHERE indexrelid = 'waiting_by_id'::regclass;
-        CREATE FUNCTION slow() RETURNS event_trigger LANGUAGE plpgsql AS $$ BEGIN PERFORM pg_sleep(3); END $$;
-        CREATE EVENT TRIGGER slow ON ddl_command_end WHEN TAG IN ('CREATE INDEX') EXECUTE FUNCTION slow()";
-    execute(&url, slow).await;
-    let all = keep(month(&url, 0).await);
-    let mut job_lease = JobLease::new(store.clone(), Job::Partitions, "test".into())
-        .with_duration(Duration::from_secs(1));
-    let held = job_lease
-        .acquire()
-        .await
-        .expect("asks")
-        .expect("it is free");
-    let _renewal = job_lease.renew_in_background();
-    let report = store.maintain_archives(&held, &all).await;
-    assert_eq!(report.expect("maintains").dropped.len(), 2);
-    let invalid = "SELECT count(*) FROM pg_index WHERE NOT indisvalid";
-    assert_eq!(number(&url, invalid).await, 0);
-}
-
 #[tokio::test]
 async fn partitions_stay_for_the_retention_of_rooms() {
     let url = PostgresServer::prepared().await;
@@ -256,4 +229,35 @@ async fn retention_writes_only_for_accounts_with_expired_messages() {
     // On a slow machine the job also stores its cursor.
     let writes = number(&url, commits).await - before;
     assert!((2..5).contains(&writes), "{writes}");
+}
+
+mod long {
+    use super::*;
+
+    /// An interrupted build has left an invalid index, and the new build outlasts the lease.
+    #[tokio::test]
+    async fn partition_job_ends_under_a_lease_of_one_second() {
+        let url = PostgresServer::prepared().await;
+        let store = open_with_short_timeouts(&url).await;
+        let (romeo, juliet) = pair(&store).await;
+        aged(&url, 2, romeo, juliet).await;
+        let slow = "CREATE INDEX waiting_by_id ON waiting ((id + 0));
+        UPDATE pg_index SET indisvalid = false WHERE indexrelid = 'waiting_by_id'::regclass;
+        CREATE FUNCTION slow() RETURNS event_trigger LANGUAGE plpgsql AS $$ BEGIN PERFORM pg_sleep(3); END $$;
+        CREATE EVENT TRIGGER slow ON ddl_command_end WHEN TAG IN ('CREATE INDEX') EXECUTE FUNCTION slow()";
+        execute(&url, slow).await;
+        let all = keep(month(&url, 0).await);
+        let mut job_lease = JobLease::new(store.clone(), Job::Partitions, "test".into())
+            .with_duration(Duration::from_secs(1));
+        let held = job_lease
+            .acquire()
+            .await
+            .expect("asks")
+            .expect("it is free");
+        let _renewal = job_lease.renew_in_background();
+        let report = store.maintain_archives(&held, &all).await;
+        assert_eq!(report.expect("maintains").dropped.len(), 2);
+        let invalid = "SELECT count(*) FROM pg_index WHERE NOT indisvalid";
+        assert_eq!(number(&url, invalid).await, 0);
+    }
 }

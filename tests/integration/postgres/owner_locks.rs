@@ -84,16 +84,6 @@ impl Database {
     }
 }
 
-/// Together they commit ten times as often as one node.
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn fifty_nodes_commit_in_time() {
-    let writers = Writers::start(50, Duration::from_millis(20)).await;
-    let one = writers.commit_rate(1, Duration::from_secs(1)).await;
-    let fifty = writers.commit_rate(50, Duration::from_secs(3)).await;
-    let factor = if speed::is_checked() { 10.0 } else { 0.0 };
-    assert!(fifty > factor * one, "{fifty:.0} and {one:.0} commits/s");
-}
-
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn paging_readers_of_busy_owners_miss_nothing() {
     assert_eq!(missed_by_paging_readers(Database::new().await).await, 0);
@@ -307,4 +297,18 @@ async fn a_batch_that_exceeds_the_lock_table_takes_the_global_lock_and_doctor_wa
         advice.contains("max_locks_per_transaction = 256"),
         "{advice}"
     );
+}
+
+mod long {
+    use super::*;
+
+    /// Together they commit ten times as often as one node.
+    #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+    async fn fifty_nodes_commit_in_time() {
+        let writers = Writers::start(50, Duration::from_millis(20)).await;
+        let one = writers.commit_rate(1, Duration::from_secs(1)).await;
+        let fifty = writers.commit_rate(50, Duration::from_secs(3)).await;
+        let factor = if speed::is_checked() { 10.0 } else { 0.0 };
+        assert!(fifty > factor * one, "{fifty:.0} and {one:.0} commits/s");
+    }
 }

@@ -193,62 +193,6 @@ async fn row_is_deleted_with_its_last_shard_and_account_events_wait_for_that() {
 }
 
 #[tokio::test]
-async fn four_nodes_share_a_backlog_in_order_and_replace_each_other() {
-    let url = PostgresServer::prepared().await;
-    let store = open(&url).await;
-    for number in 1..=ACCOUNTS {
-        create(&store, &format!("u{number}@x"))
-            .await
-            .expect("creates");
-    }
-    let broker = Broker::default();
-    let leases = RelayLeases {
-        duration: LONG,
-        backlog_bytes: 0,
-    };
-    let mut nodes = Vec::new();
-    for node in 0..4 {
-        nodes.push(broker.start(node, open(&url).await, leases));
-    }
-    let held = "SELECT count(*) FROM lease WHERE until > now()";
-    eventually(async || match number(&url, held).await {
-        4 => Ok(()),
-        count => Err(count),
-    })
-    .await;
-    for first in (0..400).step_by(10) {
-        send(&*store, first..first + 10).await;
-    }
-    let remove = Write::RemoveAccount { jid: bare("u1@x") };
-    store.write(remove).await.expect("removes");
-    broker.is_available.send_replace(true);
-    until_drained(&*store).await;
-
-    let log = std::mem::take(&mut *broker.log.lock());
-    assert_eq!(log.len() as u64, ACCOUNTS + 400 * 3 + 1);
-    assert_eq!(log.last().map(|last| last.1.topic), Some(Topic::Account));
-    let senders: BTreeSet<usize> = log.iter().map(|entry| entry.0).collect();
-    assert_eq!(senders.len(), 4);
-    let mut latest = BTreeMap::new();
-    for (_, event) in log.iter().filter(|entry| entry.1.topic != Topic::Account) {
-        let json: Value = serde_json::from_slice(&event.payload).expect("JSON");
-        let id = json["message_id"].as_str().expect("an id");
-        let id: u64 = id.parse().expect("a number");
-        assert!(latest.insert(&event.key, id) < Some(id), "{}", event.key);
-    }
-
-    // Only the main relay publishes account events, so a helper must take its place.
-    let main = log.last().expect("events").0;
-    nodes.remove(main).stop().await;
-    send(&*store, 400..500).await;
-    create(&store, "new@x").await.expect("creates");
-    until_drained(&*store).await;
-    let log = broker.log.lock();
-    let events: BTreeSet<&[u8]> = log.iter().map(|entry| &*entry.1.payload).collect();
-    assert_eq!(events.len(), 100 * 3 + 1);
-}
-
-#[tokio::test]
 async fn position_is_settled_only_when_earlier_writers_have_ended() {
     let url = PostgresServer::prepared().await;
     let store = open(&url).await;
@@ -373,4 +317,64 @@ async fn relay_yields_between_the_rows_of_a_batch() {
         turns += 1;
     }
     assert!(turns >= ROWS / 2, "{turns} turns");
+}
+
+mod long {
+    use super::*;
+
+    #[tokio::test]
+    async fn four_nodes_share_a_backlog_in_order_and_replace_each_other() {
+        let url = PostgresServer::prepared().await;
+        let store = open(&url).await;
+        for number in 1..=ACCOUNTS {
+            create(&store, &format!("u{number}@x"))
+                .await
+                .expect("creates");
+        }
+        let broker = Broker::default();
+        let leases = RelayLeases {
+            duration: LONG,
+            backlog_bytes: 0,
+        };
+        let mut nodes = Vec::new();
+        for node in 0..4 {
+            nodes.push(broker.start(node, open(&url).await, leases));
+        }
+        let held = "SELECT count(*) FROM lease WHERE until > now()";
+        eventually(async || match number(&url, held).await {
+            4 => Ok(()),
+            count => Err(count),
+        })
+        .await;
+        for first in (0..400).step_by(10) {
+            send(&*store, first..first + 10).await;
+        }
+        let remove = Write::RemoveAccount { jid: bare("u1@x") };
+        store.write(remove).await.expect("removes");
+        broker.is_available.send_replace(true);
+        until_drained(&*store).await;
+
+        let log = std::mem::take(&mut *broker.log.lock());
+        assert_eq!(log.len() as u64, ACCOUNTS + 400 * 3 + 1);
+        assert_eq!(log.last().map(|last| last.1.topic), Some(Topic::Account));
+        let senders: BTreeSet<usize> = log.iter().map(|entry| entry.0).collect();
+        assert_eq!(senders.len(), 4);
+        let mut latest = BTreeMap::new();
+        for (_, event) in log.iter().filter(|entry| entry.1.topic != Topic::Account) {
+            let json: Value = serde_json::from_slice(&event.payload).expect("JSON");
+            let id = json["message_id"].as_str().expect("an id");
+            let id: u64 = id.parse().expect("a number");
+            assert!(latest.insert(&event.key, id) < Some(id), "{}", event.key);
+        }
+
+        // Only the main relay publishes account events, so a helper must take its place.
+        let main = log.last().expect("events").0;
+        nodes.remove(main).stop().await;
+        send(&*store, 400..500).await;
+        create(&store, "new@x").await.expect("creates");
+        until_drained(&*store).await;
+        let log = broker.log.lock();
+        let events: BTreeSet<&[u8]> = log.iter().map(|entry| &*entry.1.payload).collect();
+        assert_eq!(events.len(), 100 * 3 + 1);
+    }
 }

@@ -217,23 +217,6 @@ async fn a_restarted_node_detects_the_rollback_and_skips_the_old_primary() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn an_unrelated_database_is_used_only_after_it_was_accepted() {
-    let other = PostgresServer::start("");
-    let node = Node::new();
-    node.open(&PostgresServer::prepared().await)
-        .await
-        .close()
-        .await;
-    let url = other.url("postgres");
-    let opening = tokio::time::timeout(Duration::from_secs(2), Postgres::open(node.options(&url)));
-    assert!(opening.await.is_err(), "the store opened");
-    tools::accept(&options(&url)).await.expect("accepts");
-    create(&node.open(&url).await, "romeo@example.com")
-        .await
-        .expect("creates");
-}
-
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_copy_on_the_same_server_is_refused() {
     let node = Node::new();
     node.open(&PostgresServer::prepared().await)
@@ -247,82 +230,6 @@ async fn a_copy_on_the_same_server_is_refused() {
             .contains("a different database on the same server"),
         "{findings:?}"
     );
-}
-
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_restart_does_not_move_a_node_to_an_unpromoted_copy() {
-    let original = PostgresServer::start("fsync = off");
-    let node = Node::new();
-    let idle = Node::new();
-    let store = node.open(&original.url("postgres")).await;
-    let romeo = create(&store, "romeo@example.com").await.expect("creates");
-    let copy = original.copy();
-    save(&store, &[romeo], "acknowledged").await.expect("saves");
-    store.close().await;
-
-    // The copy is the first host, for a starting node and for `db accept`.
-    let url = copy.url_with(&original);
-    let store = node.open(&url).await;
-    let idle = idle.open(&original.url_with(&copy)).await;
-    let refusal = tools::accept(&options(&url))
-        .await
-        .expect_err("it is ambiguous");
-    assert!(
-        refusal.to_string().contains("are writable primaries"),
-        "{refusal}"
-    );
-    idle.health().await.expect("probes");
-
-    original.control("stop");
-    for store in [&store, &idle] {
-        eventually(async || match store.health().await {
-            Err(error) if error.to_string().contains("an outdated copy") => Ok(()),
-            other => Err(other),
-        })
-        .await;
-    }
-    original.control("start");
-    for store in [&store, &idle] {
-        eventually(async || store.health().await).await;
-        assert_eq!(
-            waiting(store, romeo).await.into_keys().collect::<Vec<_>>(),
-            ["acknowledged"]
-        );
-    }
-    assert_eq!(node.rollbacks(), 0);
-}
-
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn writes_without_a_synchronous_standby_do_not_exhaust_connections() {
-    let databases = ReplicatedPair::start().await;
-    databases.make_synchronous().await;
-    // The migration must not run under the short timeout.
-    open(&databases.url()).await.close().await;
-    let mut options = short_timeouts(&databases.url());
-    options.statement_timeout = Duration::from_millis(500);
-    let store = Postgres::open(options).await.expect("opens");
-    let create_four = async |round: u32| {
-        let names = [0, 1, 2, 3].map(|number| format!("user{round}.{number}@example.com"));
-        futures_util::future::join_all(names.iter().map(|name| create(&store, name))).await
-    };
-    databases.standby.control("stop");
-
-    let first = create_four(1).await;
-    assert!(
-        first
-            .iter()
-            .all(|created| matches!(created, Err(StoreError::InDoubt(_)))),
-        "{first:?}"
-    );
-    let second = create_four(2).await;
-    assert!(
-        second
-            .iter()
-            .all(|created| matches!(created, Err(StoreError::Unavailable(_)))),
-        "{second:?}"
-    );
-    databases.standby.control("start");
-    eventually(async || create(&store, "juliet@example.com").await).await;
 }
 
 /// Both are on the same timeline.
@@ -363,4 +270,102 @@ async fn doctor_reports_the_replication_mode() {
     mode(Level::Ok, "synchronous").await.expect("reported");
     databases.standby.control("stop");
     eventually(async || mode(Level::Failed, "synchronous").await).await;
+}
+
+mod long {
+    use super::*;
+
+    #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+    async fn an_unrelated_database_is_used_only_after_it_was_accepted() {
+        let other = PostgresServer::start("");
+        let node = Node::new();
+        node.open(&PostgresServer::prepared().await)
+            .await
+            .close()
+            .await;
+        let url = other.url("postgres");
+        let opening =
+            tokio::time::timeout(Duration::from_secs(2), Postgres::open(node.options(&url)));
+        assert!(opening.await.is_err(), "the store opened");
+        tools::accept(&options(&url)).await.expect("accepts");
+        create(&node.open(&url).await, "romeo@example.com")
+            .await
+            .expect("creates");
+    }
+
+    #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+    async fn a_restart_does_not_move_a_node_to_an_unpromoted_copy() {
+        let original = PostgresServer::start("fsync = off");
+        let node = Node::new();
+        let idle = Node::new();
+        let store = node.open(&original.url("postgres")).await;
+        let romeo = create(&store, "romeo@example.com").await.expect("creates");
+        let copy = original.copy();
+        save(&store, &[romeo], "acknowledged").await.expect("saves");
+        store.close().await;
+
+        // The copy is the first host, for a starting node and for `db accept`.
+        let url = copy.url_with(&original);
+        let store = node.open(&url).await;
+        let idle = idle.open(&original.url_with(&copy)).await;
+        let refusal = tools::accept(&options(&url))
+            .await
+            .expect_err("it is ambiguous");
+        assert!(
+            refusal.to_string().contains("are writable primaries"),
+            "{refusal}"
+        );
+        idle.health().await.expect("probes");
+
+        original.control("stop");
+        for store in [&store, &idle] {
+            eventually(async || match store.health().await {
+                Err(error) if error.to_string().contains("an outdated copy") => Ok(()),
+                other => Err(other),
+            })
+            .await;
+        }
+        original.control("start");
+        for store in [&store, &idle] {
+            eventually(async || store.health().await).await;
+            assert_eq!(
+                waiting(store, romeo).await.into_keys().collect::<Vec<_>>(),
+                ["acknowledged"]
+            );
+        }
+        assert_eq!(node.rollbacks(), 0);
+    }
+
+    #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+    async fn writes_without_a_synchronous_standby_do_not_exhaust_connections() {
+        let databases = ReplicatedPair::start().await;
+        databases.make_synchronous().await;
+        // The migration must not run under the short timeout.
+        open(&databases.url()).await.close().await;
+        let mut options = short_timeouts(&databases.url());
+        options.statement_timeout = Duration::from_millis(500);
+        let store = Postgres::open(options).await.expect("opens");
+        let create_four = async |round: u32| {
+            let names = [0, 1, 2, 3].map(|number| format!("user{round}.{number}@example.com"));
+            futures_util::future::join_all(names.iter().map(|name| create(&store, name))).await
+        };
+        databases.standby.control("stop");
+
+        let first = create_four(1).await;
+        assert!(
+            first
+                .iter()
+                .all(|created| matches!(created, Err(StoreError::InDoubt(_)))),
+            "{first:?}"
+        );
+        let second = create_four(2).await;
+        assert!(
+            second
+                .iter()
+                .all(|created| matches!(created, Err(StoreError::Unavailable(_)))),
+            "{second:?}"
+        );
+        databases.standby.control("start");
+        eventually(async || create(&store, "juliet@example.com").await).await;
+    }
 }

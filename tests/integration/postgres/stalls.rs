@@ -82,40 +82,45 @@ async fn a_silent_primary_fails_the_health_check_and_its_replacement_is_used_in_
     eventually(async || pair.proxied.health().await).await;
 }
 
-/// The sweep takes minutes here, and the acknowledgements never pause.
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn acknowledgements_and_the_sweep_of_removed_accounts_do_not_starve_each_other() {
-    const REMOVED: i64 = 100_000;
-    let url = PostgresServer::prepared().await;
-    let mut database = PgConnection::connect(&url).await.expect("connects");
-    let remove = "INSERT INTO account_removed SELECT 1000 + n, now() - interval '1 hour' FROM generate_series(1, $1) AS n";
-    sqlx::query(remove)
-        .bind(REMOVED)
-        .execute(&mut database)
-        .await
-        .expect("valid SQL");
-    let store = open(&url).await;
-    let other = open(&url).await;
-    let romeo = create(&store, "romeo@example.com").await.expect("creates");
-    let started = Instant::now();
-    let mut acknowledged_during_sweep = 0;
-    while acknowledged_during_sweep < 5 {
-        assert!(
-            started.elapsed() < Duration::from_mins(1),
-            "the sweep does not start"
-        );
-        store.acknowledged(romeo, save(&store, &[romeo], "read").await.expect("saves"));
-        eventually(async || {
-            waiting(&other, romeo)
-                .await
-                .is_empty()
-                .then_some(())
-                .ok_or("still queued")
-        })
-        .await;
-        let left = sqlx::query_scalar("SELECT count(*) FROM account_removed")
-            .fetch_one(&mut database)
+mod long {
+    use super::*;
+
+    /// The sweep takes minutes here, and the acknowledgements never pause.
+    #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+    async fn acknowledgements_and_the_sweep_of_removed_accounts_do_not_starve_each_other() {
+        const REMOVED: i64 = 100_000;
+        let url = PostgresServer::prepared().await;
+        let mut database = PgConnection::connect(&url).await.expect("connects");
+        let remove = "INSERT INTO account_removed SELECT 1000 + n, now() - interval '1 hour' FROM generate_series(1, $1) AS n";
+        sqlx::query(remove)
+            .bind(REMOVED)
+            .execute(&mut database)
+            .await
+            .expect("valid SQL");
+        let store = open(&url).await;
+        let other = open(&url).await;
+        let romeo = create(&store, "romeo@example.com").await.expect("creates");
+        let started = Instant::now();
+        let mut acknowledged_during_sweep = 0;
+        while acknowledged_during_sweep < 5 {
+            assert!(
+                started.elapsed() < Duration::from_mins(1),
+                "the sweep does not start"
+            );
+            store.acknowledged(romeo, save(&store, &[romeo], "read").await.expect("saves"));
+            eventually(async || {
+                waiting(&other, romeo)
+                    .await
+                    .is_empty()
+                    .then_some(())
+                    .ok_or("still queued")
+            })
             .await;
-        acknowledged_during_sweep += usize::from((1..REMOVED).contains(&left.expect("valid SQL")));
+            let left = sqlx::query_scalar("SELECT count(*) FROM account_removed")
+                .fetch_one(&mut database)
+                .await;
+            acknowledged_during_sweep +=
+                usize::from((1..REMOVED).contains(&left.expect("valid SQL")));
+        }
     }
 }

@@ -160,11 +160,6 @@ async fn message_costs_at_most_one_read_beside_1_000_sessions() {
 }
 
 #[tokio::test]
-async fn message_costs_at_most_one_read_beside_10_000_sessions() {
-    check_reads_per_message(10_000).await;
-}
-
-#[tokio::test]
 async fn concurrent_logouts_share_statements_and_each_gets_its_result() {
     let (_server, url, mut connection) = counting_server().await;
     let store = open(&url).await;
@@ -268,4 +263,13 @@ async fn write_counts_show_which_server_has_written() {
         .await
         .expect("writes");
     assert_ne!(other.write_counts().await.expect("reads"), before);
+}
+
+mod long {
+    use super::*;
+
+    #[tokio::test]
+    async fn message_costs_at_most_one_read_beside_10_000_sessions() {
+        check_reads_per_message(10_000).await;
+    }
 }

@@ -2,7 +2,7 @@
 //! (`multi_node.rs`, `faults.rs`).
 
 mod cache;
-mod faults;
 mod fixture;
+mod long;
 mod multi_node;
 mod sentinel;

@@ -204,96 +204,100 @@ async fn account_changes_reach_both_nodes_and_deletion_leaves_no_trace() {
     }
 }
 
-/// The limits apply to the sum over both nodes.
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn failed_logins_count_for_both_servers_together() {
-    let redis = RedisServer::start(Kind::Plain);
-    let fixture = Fixture::new(&redis, |config| {
-        config.auth.failed_logins_per_account = Limit::AtMost(6);
-        config.auth.failed_logins_per_address = Limit::None;
-    })
-    .await;
-    for name in ["romeo", "juliet"] {
-        fixture.create(name).await;
-    }
-    fixture.is_shared().await;
-    let attempt = async |node: usize, address: &str, name: &str, password: &str| {
-        fixture
-            .connect(node, address)
-            .authenticate(name, password)
-            .await
-            .map_err(String::from)
-    };
-    let client_address = "192.0.2.1";
-    let elsewhere = "192.0.2.2";
-    for failed in 0..6 {
-        let answer = attempt(failed % 2, client_address, "romeo", "wrong")
-            .await
-            .expect_err("a wrong password");
-        assert!(answer.contains("not-authorized"), "{failed}: {answer}");
-        // Other users at the same IP address can still log in, and so can the owner from another
-        // address.
-        attempt(failed % 2, client_address, "juliet", PASSWORD)
-            .await
-            .expect("her own password");
-        attempt(1 - failed % 2, elsewhere, "romeo", PASSWORD)
-            .await
-            .expect("his own password");
-    }
-    for node in [0, 1] {
-        let answer = attempt(node, client_address, "romeo", PASSWORD)
-            .await
-            .expect_err("too many failed");
-        assert!(answer.contains("temporary-auth-failure"), "{answer}");
-        assert_eq!(
-            fixture.metric(
-                node,
-                "meerkat_refusals_total{bound=\"failed_logins_per_account\"}"
-            ),
-            1.0
-        );
-    }
-    // Without Redis, each node uses its own count, which is three.
-    redis.stop();
-    for node in [0, 1] {
-        attempt(node, client_address, "romeo", PASSWORD)
-            .await
-            .expect("three of six failed here");
-        for _ in 0..6 {
-            attempt(node, client_address, "romeo", "wrong")
+mod long {
+    use super::*;
+
+    /// The limits apply to the sum over both nodes.
+    #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+    async fn failed_logins_count_for_both_servers_together() {
+        let redis = RedisServer::start(Kind::Plain);
+        let fixture = Fixture::new(&redis, |config| {
+            config.auth.failed_logins_per_account = Limit::AtMost(6);
+            config.auth.failed_logins_per_address = Limit::None;
+        })
+        .await;
+        for name in ["romeo", "juliet"] {
+            fixture.create(name).await;
+        }
+        fixture.is_shared().await;
+        let attempt = async |node: usize, address: &str, name: &str, password: &str| {
+            fixture
+                .connect(node, address)
+                .authenticate(name, password)
+                .await
+                .map_err(String::from)
+        };
+        let client_address = "192.0.2.1";
+        let elsewhere = "192.0.2.2";
+        for failed in 0..6 {
+            let answer = attempt(failed % 2, client_address, "romeo", "wrong")
+                .await
+                .expect_err("a wrong password");
+            assert!(answer.contains("not-authorized"), "{failed}: {answer}");
+            // Other users at the same IP address can still log in, and so can the owner from another
+            // address.
+            attempt(failed % 2, client_address, "juliet", PASSWORD)
+                .await
+                .expect("her own password");
+            attempt(1 - failed % 2, elsewhere, "romeo", PASSWORD)
+                .await
+                .expect("his own password");
+        }
+        for node in [0, 1] {
+            let answer = attempt(node, client_address, "romeo", PASSWORD)
+                .await
+                .expect_err("too many failed");
+            assert!(answer.contains("temporary-auth-failure"), "{answer}");
+            assert_eq!(
+                fixture.metric(
+                    node,
+                    "meerkat_refusals_total{bound=\"failed_logins_per_account\"}"
+                ),
+                1.0
+            );
+        }
+        // Without Redis, each node uses its own count, which is three.
+        redis.stop();
+        for node in [0, 1] {
+            attempt(node, client_address, "romeo", PASSWORD)
+                .await
+                .expect("three of six failed here");
+            for _ in 0..6 {
+                attempt(node, client_address, "romeo", "wrong")
+                    .await
+                    .expect_err("a wrong password");
+            }
+            let answer = attempt(node, client_address, "romeo", PASSWORD)
+                .await
+                .expect_err("six of six failed here");
+            assert!(answer.contains("temporary-auth-failure"), "{answer}");
+            attempt(node, client_address, "juliet", PASSWORD)
+                .await
+                .expect("her own password");
+        }
+        // Once Redis is back, new failures are shared again.
+        redis.start_again();
+        fixture.is_shared().await;
+        for failed in 0..6 {
+            attempt(failed % 2, "192.0.2.9", "juliet", "wrong")
                 .await
                 .expect_err("a wrong password");
         }
-        let answer = attempt(node, client_address, "romeo", PASSWORD)
+        attempt(0, "192.0.2.9", "juliet", PASSWORD)
             .await
-            .expect_err("six of six failed here");
-        assert!(answer.contains("temporary-auth-failure"), "{answer}");
-        attempt(node, client_address, "juliet", PASSWORD)
+            .expect_err("too many failed");
+        // A new password has counters of its own, which are shared too.
+        let juliet = BareJid::parse("juliet@localhost").expect("an address");
+        let change = fixture.nodes[1]
+            .access
+            .change_password(&juliet, "new", None);
+        change.await.expect("changes");
+        for failed in 0..6 {
+            let answer = attempt(failed % 2, "192.0.2.9", "juliet", "wrong").await;
+            assert!(answer.expect_err("wrong").contains("not-authorized"));
+        }
+        attempt(0, "192.0.2.9", "juliet", "new")
             .await
-            .expect("her own password");
+            .expect_err("too many failed");
     }
-    // Once Redis is back, new failures are shared again.
-    redis.start_again();
-    fixture.is_shared().await;
-    for failed in 0..6 {
-        attempt(failed % 2, "192.0.2.9", "juliet", "wrong")
-            .await
-            .expect_err("a wrong password");
-    }
-    attempt(0, "192.0.2.9", "juliet", PASSWORD)
-        .await
-        .expect_err("too many failed");
-    // A new password has counters of its own, which are shared too.
-    let juliet = BareJid::parse("juliet@localhost").expect("an address");
-    let change = fixture.nodes[1]
-        .access
-        .change_password(&juliet, "new", None);
-    change.await.expect("changes");
-    for failed in 0..6 {
-        let answer = attempt(failed % 2, "192.0.2.9", "juliet", "wrong").await;
-        assert!(answer.expect_err("wrong").contains("not-authorized"));
-    }
-    attempt(0, "192.0.2.9", "juliet", "new")
-        .await
-        .expect_err("too many failed");
 }

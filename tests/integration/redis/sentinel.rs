@@ -51,42 +51,6 @@ fn has_synced(replica: &RedisServer) -> bool {
         .contains("master_link_status:up")
 }
 
-/// `SENTINEL MONITOR` resets the epoch, so a forgotten Sentinel keeps the highest one.
-#[tokio::test]
-async fn stale_sentinel_with_a_dead_primary_does_not_win() {
-    let live = RedisServer::start(Kind::Secure);
-    let dead = live.replica();
-    assert_eq!(dead.query(&["REPLICAOF", "NO", "ONE"]), "OK");
-    let sentinels = [
-        live.sentinel(1, 0),
-        dead.sentinel(1, 9),
-        live.sentinel(1, 0),
-    ];
-    dead.stop();
-    let cache = Redis::open(options(&live, &sentinel_url(&sentinels)));
-    identity_other_than(&cache, None).await;
-
-    // Each round of following the Sentinels ends with INFO, and each new connection loads scripts.
-    let calls = |command: &str| -> u64 {
-        let stats = live.query(&["INFO", "commandstats"]);
-        let (_, rest) = stats
-            .split_once(&format!("cmdstat_{command}:calls="))
-            .expect("it was called");
-        rest.split(',')
-            .next()
-            .and_then(|calls| calls.parse().ok())
-            .expect("a number")
-    };
-    let loads = calls("script|load");
-    let (first, own) = (calls("info"), std::cell::Cell::new(0));
-    until("further rounds", || {
-        own.set(own.get() + 1);
-        calls("info") >= first + own.get() + 4
-    })
-    .await;
-    assert_eq!(calls("script|load"), loads);
-}
-
 #[tokio::test]
 async fn sentinels_have_their_own_password_and_the_newest_view_wins() {
     let old = RedisServer::start(Kind::Secure);
@@ -220,60 +184,100 @@ async fn stays_blocked_until_used(
     }
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn failover_to_a_stale_replica_causes_no_wrong_results() {
-    let first = RedisServer::start(Kind::Secure);
-    let second = first.replica();
-    until("replication", || has_synced(&second)).await;
-    let sentinels = [(); 3].map(|()| first.sentinel(2, 0));
-    let fixture = Fixture::new(&first, |config| {
-        config.storage.redis.url = Some(Secret::new(first.url_by_name()));
-        config.storage.redis.sentinel_url = Some(Secret::new(sentinel_url(&sentinels)));
-        config.storage.redis.account_seconds = 600;
-    })
-    .await;
-    fixture.create("romeo").await;
-    fixture.create("juliet").await;
-    fixture.is_shared().await;
-    let mut juliet = fixture.log_in(0, "juliet", "balcony").await;
-    let mut romeos = [
-        fixture.log_in(0, "romeo", "a").await,
-        fixture.log_in(1, "romeo", "b").await,
-    ];
-    write(&romeos[0], "before").await;
-    juliet
-        .find(&|node| node.attribute("id") == Some("before"))
-        .await
-        .expect("a stanza");
-    until("cached accounts on the replica", || {
-        second.everything().contains("\nv\n")
-    })
-    .await;
+mod long {
+    use super::*;
 
-    // The replica keeps the old block list.
-    assert_eq!(
-        second.query(&["CONFIG", "SET", "masterauth", "wrong"]),
-        "OK"
-    );
-    second.query(&["CLIENT", "KILL", "TYPE", "master"]);
-    juliet.request("set", BLOCK).await.expect("a result");
-    until("a failover", || {
-        sentinels[0].query(&["SENTINEL", "FAILOVER", PRIMARY]) == "OK"
-    })
-    .await;
-    stays_blocked_until_used(&fixture, &mut romeos, &second).await;
+    /// `SENTINEL MONITOR` resets the epoch, so a forgotten Sentinel keeps the highest one.
+    #[tokio::test]
+    async fn stale_sentinel_with_a_dead_primary_does_not_win() {
+        let live = RedisServer::start(Kind::Secure);
+        let dead = live.replica();
+        assert_eq!(dead.query(&["REPLICAOF", "NO", "ONE"]), "OK");
+        let sentinels = [
+            live.sentinel(1, 0),
+            dead.sentinel(1, 9),
+            live.sentinel(1, 0),
+        ];
+        dead.stop();
+        let cache = Redis::open(options(&live, &sentinel_url(&sentinels)));
+        identity_other_than(&cache, None).await;
 
-    // After a crash the Sentinels promote the first server again by themselves.
-    until("the old primary replicates", || has_synced(&first)).await;
-    second.stop();
-    stays_blocked_until_used(&fixture, &mut romeos, &first).await;
-    juliet
-        .request("set", "<unblock xmlns='urn:xmpp:blocking'/>")
-        .await
-        .expect("a result");
-    write(&romeos[0], "after").await;
-    juliet
-        .find(&|node| node.attribute("id") == Some("after"))
-        .await
-        .expect("a stanza");
+        // Each round of following the Sentinels ends with INFO, and each new connection loads scripts.
+        let calls = |command: &str| -> u64 {
+            let stats = live.query(&["INFO", "commandstats"]);
+            let (_, rest) = stats
+                .split_once(&format!("cmdstat_{command}:calls="))
+                .expect("it was called");
+            rest.split(',')
+                .next()
+                .and_then(|calls| calls.parse().ok())
+                .expect("a number")
+        };
+        let loads = calls("script|load");
+        let (first, own) = (calls("info"), std::cell::Cell::new(0));
+        until("further rounds", || {
+            own.set(own.get() + 1);
+            calls("info") >= first + own.get() + 4
+        })
+        .await;
+        assert_eq!(calls("script|load"), loads);
+    }
+
+    #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+    async fn failover_to_a_stale_replica_causes_no_wrong_results() {
+        let first = RedisServer::start(Kind::Secure);
+        let second = first.replica();
+        until("replication", || has_synced(&second)).await;
+        let sentinels = [(); 3].map(|()| first.sentinel(2, 0));
+        let fixture = Fixture::new(&first, |config| {
+            config.storage.redis.url = Some(Secret::new(first.url_by_name()));
+            config.storage.redis.sentinel_url = Some(Secret::new(sentinel_url(&sentinels)));
+            config.storage.redis.account_seconds = 600;
+        })
+        .await;
+        fixture.create("romeo").await;
+        fixture.create("juliet").await;
+        fixture.is_shared().await;
+        let mut juliet = fixture.log_in(0, "juliet", "balcony").await;
+        let mut romeos = [
+            fixture.log_in(0, "romeo", "a").await,
+            fixture.log_in(1, "romeo", "b").await,
+        ];
+        write(&romeos[0], "before").await;
+        juliet
+            .find(&|node| node.attribute("id") == Some("before"))
+            .await
+            .expect("a stanza");
+        until("cached accounts on the replica", || {
+            second.everything().contains("\nv\n")
+        })
+        .await;
+
+        // The replica keeps the old block list.
+        assert_eq!(
+            second.query(&["CONFIG", "SET", "masterauth", "wrong"]),
+            "OK"
+        );
+        second.query(&["CLIENT", "KILL", "TYPE", "master"]);
+        juliet.request("set", BLOCK).await.expect("a result");
+        until("a failover", || {
+            sentinels[0].query(&["SENTINEL", "FAILOVER", PRIMARY]) == "OK"
+        })
+        .await;
+        stays_blocked_until_used(&fixture, &mut romeos, &second).await;
+
+        // After a crash the Sentinels promote the first server again by themselves.
+        until("the old primary replicates", || has_synced(&first)).await;
+        second.stop();
+        stays_blocked_until_used(&fixture, &mut romeos, &first).await;
+        juliet
+            .request("set", "<unblock xmlns='urn:xmpp:blocking'/>")
+            .await
+            .expect("a result");
+        write(&romeos[0], "after").await;
+        juliet
+            .find(&|node| node.attribute("id") == Some("after"))
+            .await
+            .expect("a stanza");
+    }
 }

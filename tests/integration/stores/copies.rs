@@ -80,28 +80,6 @@ waiting: INSERT INTO waiting VALUES (1, 6, 0)
 run: DELETE FROM run WHERE owner = 1";
 
 #[tokio::test]
-async fn an_edit_of_any_table_on_any_node_is_found() {
-    let replicas = populated(READS).await;
-    for (step, line) in EDITS.lines().enumerate() {
-        let (tables, edit) = line.split_once(": ").expect("two columns");
-        execute_sqlite(replicas.folder_at(step), edit).await;
-        let found = compare(&replicas, 0).await;
-        assert_eq!(
-            (found.equal.len(), found.differing.len()),
-            (2, 1),
-            "{edit}: {found:?}"
-        );
-        assert_eq!(found.differing[0].node, name(step % 3), "{edit}");
-        assert_eq!(found.differing[0].tables.join(" "), tables, "{edit}");
-        assert_eq!(replicas.replica_at(step).status().divergence, None);
-        for other in [step + 1, step + 2] {
-            execute_sqlite(replicas.folder_at(other), edit).await;
-        }
-    }
-    assert!(compare(&replicas, 1).await.are_all_equal());
-}
-
-#[tokio::test]
 async fn stopped_and_unreadable_copies_are_named() {
     let replicas = populated(READS).await;
     execute_sqlite(replicas.folder_at(1), "DROP TABLE blocked").await;
@@ -111,68 +89,6 @@ async fn stopped_and_unreadable_copies_are_named() {
     assert!(found.omissions()[0].starts_with(&name(2)), "{found:?}");
     let stored = replicas.replica_at(0).last_comparison().await;
     assert_eq!(stored, Ok(Some(found)));
-}
-
-#[tokio::test]
-async fn the_upgrade_finds_a_leader_that_differs_from_its_followers() {
-    let mut replicas = populated(HASHED - 1).await;
-    for node in 0..3 {
-        execute_sqlite(replicas.folder_at(node), UNVERIFY).await;
-    }
-    replicas.reads = READS;
-    Box::pin(replicas.start(options)).await;
-
-    let member = replicas.member_at(0);
-    let leader = wait_until!(TIMEOUT, member.status().leader, "no leader");
-    let odd = leader.0 as usize - 1;
-    execute_sqlite(replicas.folder_at(odd), DIVERGE).await;
-    wait_until!(TIMEOUT, member.upgrade(TIMEOUT).await, "no upgrade");
-    until_diverged(&replicas, odd).await;
-    for healthy in [odd + 1, odd + 2] {
-        wait_until!(TIMEOUT, origin(&replicas, healthy).await, "not verified");
-        assert_eq!(replicas.replica_at(healthy).status().divergence, None);
-    }
-}
-
-#[tokio::test]
-async fn a_node_that_missed_the_upgrade_is_verified_before_it_comes_up() {
-    let mut replicas = populated(READS).await;
-    let inherited = origin(&replicas, 2).await;
-    assert!(inherited.is_some());
-    for node in [1, 2] {
-        execute_sqlite(replicas.folder_at(node), UNVERIFY).await;
-    }
-    execute_sqlite(replicas.folder_at(2), DIVERGE).await;
-    Box::pin(replicas.launch(options)).await;
-
-    until_diverged(&replicas, 2).await;
-    assert!(replicas.member_at(1).is_up_within(TIMEOUT).await);
-    assert_eq!(origin(&replicas, 1).await, inherited);
-    assert!(!replicas.member_at(2).is_up_within(Duration::ZERO).await);
-}
-
-#[tokio::test]
-async fn random_writes_restarts_and_uneven_maintenance_cause_no_difference() {
-    for seed in 1..=3 {
-        let mut random = Random::new(seed);
-        let mut replicas = Replicas::new(3);
-        let mut queued = Vec::new();
-        for start in 0..3 {
-            let turn = Cell::new(start);
-            let uneven = |folder: &Path| uneven_options(folder, turn.replace(turn.get() + 1));
-            Box::pin(replicas.start(uneven)).await;
-            for round in 0..12 {
-                let store = replicas.store_at(round);
-                let load = Box::pin(write_randomly(&*store, &mut random, &mut queued));
-                let (found, ()) = tokio::join!(compare(&replicas, round / 3), load);
-                assert!(found.are_all_equal(), "seed {seed}: {found:?}");
-            }
-            // This node continues on a copy, which has another node's progress of maintenance.
-            replicas.store_at(start).close().await;
-            let file = replicas.folder_at(start).join("meerkat.db");
-            std::fs::remove_file(file).expect("the file exists");
-        }
-    }
 }
 
 async fn write_randomly(
@@ -312,4 +228,92 @@ async fn text(replicas: &Replicas, node: usize, sql: &'static str) -> Option<Str
 
 fn name(node: usize) -> String {
     format!("meerkat@meerkat-{node}")
+}
+
+mod long {
+    use super::*;
+
+    #[tokio::test]
+    async fn an_edit_of_any_table_on_any_node_is_found() {
+        let replicas = populated(READS).await;
+        for (step, line) in EDITS.lines().enumerate() {
+            let (tables, edit) = line.split_once(": ").expect("two columns");
+            execute_sqlite(replicas.folder_at(step), edit).await;
+            let found = compare(&replicas, 0).await;
+            assert_eq!(
+                (found.equal.len(), found.differing.len()),
+                (2, 1),
+                "{edit}: {found:?}"
+            );
+            assert_eq!(found.differing[0].node, name(step % 3), "{edit}");
+            assert_eq!(found.differing[0].tables.join(" "), tables, "{edit}");
+            assert_eq!(replicas.replica_at(step).status().divergence, None);
+            for other in [step + 1, step + 2] {
+                execute_sqlite(replicas.folder_at(other), edit).await;
+            }
+        }
+        assert!(compare(&replicas, 1).await.are_all_equal());
+    }
+
+    #[tokio::test]
+    async fn the_upgrade_finds_a_leader_that_differs_from_its_followers() {
+        let mut replicas = populated(HASHED - 1).await;
+        for node in 0..3 {
+            execute_sqlite(replicas.folder_at(node), UNVERIFY).await;
+        }
+        replicas.reads = READS;
+        Box::pin(replicas.start(options)).await;
+
+        let member = replicas.member_at(0);
+        let leader = wait_until!(TIMEOUT, member.status().leader, "no leader");
+        let odd = leader.0 as usize - 1;
+        execute_sqlite(replicas.folder_at(odd), DIVERGE).await;
+        wait_until!(TIMEOUT, member.upgrade(TIMEOUT).await, "no upgrade");
+        until_diverged(&replicas, odd).await;
+        for healthy in [odd + 1, odd + 2] {
+            wait_until!(TIMEOUT, origin(&replicas, healthy).await, "not verified");
+            assert_eq!(replicas.replica_at(healthy).status().divergence, None);
+        }
+    }
+
+    #[tokio::test]
+    async fn a_node_that_missed_the_upgrade_is_verified_before_it_comes_up() {
+        let mut replicas = populated(READS).await;
+        let inherited = origin(&replicas, 2).await;
+        assert!(inherited.is_some());
+        for node in [1, 2] {
+            execute_sqlite(replicas.folder_at(node), UNVERIFY).await;
+        }
+        execute_sqlite(replicas.folder_at(2), DIVERGE).await;
+        Box::pin(replicas.launch(options)).await;
+
+        until_diverged(&replicas, 2).await;
+        assert!(replicas.member_at(1).is_up_within(TIMEOUT).await);
+        assert_eq!(origin(&replicas, 1).await, inherited);
+        assert!(!replicas.member_at(2).is_up_within(Duration::ZERO).await);
+    }
+
+    #[tokio::test]
+    async fn random_writes_restarts_and_uneven_maintenance_cause_no_difference() {
+        for seed in 1..=3 {
+            let mut random = Random::new(seed);
+            let mut replicas = Replicas::new(3);
+            let mut queued = Vec::new();
+            for start in 0..3 {
+                let turn = Cell::new(start);
+                let uneven = |folder: &Path| uneven_options(folder, turn.replace(turn.get() + 1));
+                Box::pin(replicas.start(uneven)).await;
+                for round in 0..12 {
+                    let store = replicas.store_at(round);
+                    let load = Box::pin(write_randomly(&*store, &mut random, &mut queued));
+                    let (found, ()) = tokio::join!(compare(&replicas, round / 3), load);
+                    assert!(found.are_all_equal(), "seed {seed}: {found:?}");
+                }
+                // This node continues on a copy, which has another node's progress of maintenance.
+                replicas.store_at(start).close().await;
+                let file = replicas.folder_at(start).join("meerkat.db");
+                std::fs::remove_file(file).expect("the file exists");
+            }
+        }
+    }
 }

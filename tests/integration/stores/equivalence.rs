@@ -33,13 +33,6 @@ async fn replicated_store_matches_the_memory_store_on_one_replica() {
 }
 
 #[tokio::test]
-async fn replicated_store_matches_the_memory_store_on_three_replicas() {
-    for seed in 1..=3 {
-        agree(seed, Fixture::replicated(3).await).await;
-    }
-}
-
-#[tokio::test]
 async fn postgres_matches_the_memory_store() {
     for seed in 1..=3 {
         agree(seed, Fixture::postgres().await).await;
@@ -338,5 +331,16 @@ impl Random {
         (0..self.below(3))
             .map(|_| Jid::parse(self.one_of(&all)).expect("an address"))
             .collect()
+    }
+}
+
+mod long {
+    use super::*;
+
+    #[tokio::test]
+    async fn replicated_store_matches_the_memory_store_on_three_replicas() {
+        for seed in 1..=3 {
+            agree(seed, Fixture::replicated(3).await).await;
+        }
     }
 }

@@ -22,11 +22,6 @@ async fn stale_fence_rejects_writes_on_one_replica() {
     stale_fence_is_rejected(Fixture::replicated(1).await).await;
 }
 
-#[tokio::test]
-async fn stale_fence_rejects_writes_on_three_replicas() {
-    stale_fence_is_rejected(Fixture::replicated(3).await).await;
-}
-
 async fn stale_fence_is_rejected(fixture: Fixture) {
     let old = create(&fixture, ROOM_JID, item(LISTING, "")).await;
     let store = &fixture.store;
@@ -65,4 +60,13 @@ async fn stale_fence_is_rejected(fixture: Fixture) {
             .await,
         Ok(1)
     );
+}
+
+mod long {
+    use super::*;
+
+    #[tokio::test]
+    async fn stale_fence_rejects_writes_on_three_replicas() {
+        stale_fence_is_rejected(Fixture::replicated(3).await).await;
+    }
 }

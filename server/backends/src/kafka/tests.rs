@@ -175,32 +175,6 @@ async fn transient_errors_lose_and_reorder_no_events() {
     assert_in_order(&consumed(&brokers), 200);
 }
 
-/// A permanently rejected batch must not be overtaken by the next.
-#[tokio::test]
-async fn rejected_batch_is_not_overtaken() {
-    let (cluster, kafka, brokers) = cluster();
-    publish_with_retries(&kafka, batch(0, 10)).await;
-    use RDKafkaRespErr::*;
-    for (part, (error, cause)) in [
-        (RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE, "too large"),
-        (RD_KAFKA_RESP_ERR_INVALID_RECORD, "InvalidRecord"),
-    ]
-    .into_iter()
-    .enumerate()
-    {
-        cluster.request_errors(RDKafkaApiKey::Produce, &[error]);
-        let from = 10 + part * 1_000;
-        let troubles = publish_with_retries(&kafka, batch(from, from + 1_000)).await;
-        assert!(
-            [TOPIC, &brokers, cause]
-                .iter()
-                .all(|part| troubles[0].contains(part)),
-            "{troubles:?}"
-        );
-    }
-    assert_in_order(&consumed(&brokers), 2_010);
-}
-
 /// The driver queues a failed request again, although the stopped producer will never send it.
 #[tokio::test]
 async fn request_that_fails_after_a_rejection_does_not_block_the_stream() {
@@ -309,51 +283,6 @@ async fn until_delivered(kafka: &Kafka, count: u64) {
     panic!("{:?}", kafka.status());
 }
 
-#[tokio::test]
-async fn error_names_the_missing_topic() {
-    let (cluster, kafka, brokers) = cluster();
-    use RDKafkaRespErr::*;
-    cluster
-        .topic_error(TOPIC, RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)
-        .expect("set");
-    let mut batch = batch(0, 10);
-    let trouble = publish_in_time(&kafka, &mut batch)
-        .await
-        .expect_err("the topic is missing")
-        .to_string();
-    for part in [TOPIC, &brokers, "storage.kafka.topics.message_accepted"] {
-        assert!(trouble.contains(part), "{part} is not in {trouble}");
-    }
-    assert_eq!(batch.pending().count(), 10);
-    assert_eq!(kafka.status().error, Some(trouble));
-    // The topic is created.
-    cluster
-        .topic_error(TOPIC, RD_KAFKA_RESP_ERR_NO_ERROR)
-        .expect("set");
-    publish_with_retries(&kafka, batch).await;
-    assert_eq!(kafka.status().error, None);
-    assert_in_order(&consumed(&brokers), 10);
-}
-
-#[tokio::test]
-async fn publish_waits_for_an_unavailable_broker() {
-    let (cluster, kafka, brokers) = cluster();
-    publish_with_retries(&kafka, batch(0, 10)).await;
-    cluster.broker_down(1).expect("down");
-    let mut waiting = batch(10, 20);
-    let waited = tokio::time::timeout(Duration::from_secs(3), kafka.publish(&mut waiting)).await;
-    assert!(waited.is_err(), "publish must neither succeed nor fail");
-    let trouble = kafka.status().error.expect("the broker is down");
-    assert!(
-        trouble.contains(&brokers) && trouble.contains("storage.kafka.brokers"),
-        "{trouble}"
-    );
-    // The cancelled batch is not sent in the background.
-    cluster.broker_up(1).expect("up");
-    publish_with_retries(&kafka, batch(10, 30)).await;
-    assert_in_order(&consumed(&brokers), 30);
-}
-
 /// The best-effort buffer stays bounded while the broker is down.
 #[tokio::test]
 async fn best_effort_overflow_is_dropped_and_counted() {
@@ -366,4 +295,80 @@ async fn best_effort_overflow_is_dropped_and_counted() {
     assert_eq!(kafka.status().lost, 150);
     cluster.broker_up(1).expect("up");
     until_delivered(&kafka, 100).await;
+}
+
+mod long {
+    use super::*;
+
+    /// A permanently rejected batch must not be overtaken by the next.
+    #[tokio::test]
+    async fn rejected_batch_is_not_overtaken() {
+        let (cluster, kafka, brokers) = cluster();
+        publish_with_retries(&kafka, batch(0, 10)).await;
+        use RDKafkaRespErr::*;
+        for (part, (error, cause)) in [
+            (RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE, "too large"),
+            (RD_KAFKA_RESP_ERR_INVALID_RECORD, "InvalidRecord"),
+        ]
+        .into_iter()
+        .enumerate()
+        {
+            cluster.request_errors(RDKafkaApiKey::Produce, &[error]);
+            let from = 10 + part * 1_000;
+            let troubles = publish_with_retries(&kafka, batch(from, from + 1_000)).await;
+            assert!(
+                [TOPIC, &brokers, cause]
+                    .iter()
+                    .all(|part| troubles[0].contains(part)),
+                "{troubles:?}"
+            );
+        }
+        assert_in_order(&consumed(&brokers), 2_010);
+    }
+
+    #[tokio::test]
+    async fn error_names_the_missing_topic() {
+        let (cluster, kafka, brokers) = cluster();
+        use RDKafkaRespErr::*;
+        cluster
+            .topic_error(TOPIC, RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)
+            .expect("set");
+        let mut batch = batch(0, 10);
+        let trouble = publish_in_time(&kafka, &mut batch)
+            .await
+            .expect_err("the topic is missing")
+            .to_string();
+        for part in [TOPIC, &brokers, "storage.kafka.topics.message_accepted"] {
+            assert!(trouble.contains(part), "{part} is not in {trouble}");
+        }
+        assert_eq!(batch.pending().count(), 10);
+        assert_eq!(kafka.status().error, Some(trouble));
+        // The topic is created.
+        cluster
+            .topic_error(TOPIC, RD_KAFKA_RESP_ERR_NO_ERROR)
+            .expect("set");
+        publish_with_retries(&kafka, batch).await;
+        assert_eq!(kafka.status().error, None);
+        assert_in_order(&consumed(&brokers), 10);
+    }
+
+    #[tokio::test]
+    async fn publish_waits_for_an_unavailable_broker() {
+        let (cluster, kafka, brokers) = cluster();
+        publish_with_retries(&kafka, batch(0, 10)).await;
+        cluster.broker_down(1).expect("down");
+        let mut waiting = batch(10, 20);
+        let waited =
+            tokio::time::timeout(Duration::from_secs(3), kafka.publish(&mut waiting)).await;
+        assert!(waited.is_err(), "publish must neither succeed nor fail");
+        let trouble = kafka.status().error.expect("the broker is down");
+        assert!(
+            trouble.contains(&brokers) && trouble.contains("storage.kafka.brokers"),
+            "{trouble}"
+        );
+        // The cancelled batch is not sent in the background.
+        cluster.broker_up(1).expect("up");
+        publish_with_retries(&kafka, batch(10, 30)).await;
+        assert_in_order(&consumed(&brokers), 30);
+    }
 }

@@ -1,8 +1,8 @@
 //! A node leaves the cluster. An orderly stop causes no reads of the offline queues, and no
 //! departure leaves a message undelivered or a device unnotified (delivery: nobody-left-waiting).
 
+mod long;
 mod nodes;
-mod statements;
 
 use std::sync::Arc;
 

@@ -89,22 +89,26 @@ fn upload_is_served_by_every_node(servers: &[ProcessServer]) {
     }
 }
 
-#[test]
-fn node_with_its_own_accounts_is_refused_and_keeps_them() {
-    let nodes = ProcessCluster::embedded(102);
-    let primary = nodes.start(0);
-    let mut other = ProcessServer::start();
-    let romeo = save_messages(&other);
-    stop(&mut other);
-    primary.started();
+mod long {
+    use super::*;
 
-    nodes.run(&mut other, 1, &[]);
-    other.wait_for_log("has its own accounts");
-    assert_eq!(other.wait(), Some(2), "{}", other.log());
-    assert_eq!(up(&primary).len(), 1);
+    #[test]
+    fn node_with_its_own_accounts_is_refused_and_keeps_them() {
+        let nodes = ProcessCluster::embedded(102);
+        let primary = nodes.start(0);
+        let mut other = ProcessServer::start();
+        let romeo = save_messages(&other);
+        stop(&mut other);
+        primary.started();
 
-    other.run(&[]);
-    other.started();
-    romeo.assert_received_by(&mut online(&other, "juliet"));
-    romeo.assert_archived_on(&other);
+        nodes.run(&mut other, 1, &[]);
+        other.wait_for_log("has its own accounts");
+        assert_eq!(other.wait(), Some(2), "{}", other.log());
+        assert_eq!(up(&primary).len(), 1);
+
+        other.run(&[]);
+        other.started();
+        romeo.assert_received_by(&mut online(&other, "juliet"));
+        romeo.assert_archived_on(&other);
+    }
 }

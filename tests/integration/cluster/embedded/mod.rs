@@ -3,17 +3,12 @@
 
 mod backups;
 mod comparing;
-mod disks;
 mod faults;
-mod flipped_bits;
 mod forming;
-mod handover;
 mod inspection;
-mod large_copy;
+mod long;
 mod loop_disk;
-mod reconfiguring;
 mod resizing;
-mod reverts;
 mod waiting;
 
 use std::path::PathBuf;

@@ -50,47 +50,6 @@ fn a_small_flood_stays_within_a_configured_budget() {
     capped.survives_slow_readers(room / (MESSAGES_PER_READER * BODY_BYTES) * 3 / 2);
 }
 
-#[test]
-fn several_times_the_load_that_fits_when_messages_are_saved_first() {
-    let _turn = FULL_SIZE.lock();
-    Capped::start("always").survives_slow_readers(readers());
-}
-
-#[test]
-fn several_times_the_load_that_fits_when_messages_are_saved_unless_delivered() {
-    let _turn = FULL_SIZE.lock();
-    Capped::start("unless-delivered").survives_slow_readers(readers());
-}
-
-/// Each session sends one large message, and then most of another.
-#[test]
-fn many_senders_of_large_stanzas() {
-    let _turn = FULL_SIZE.lock();
-    let capped = Capped::start("always");
-    let address = capped.create_accounts();
-    let mut senders: Vec<TcpStream> = (0..2_000)
-        .map(|number| managed_session(address, "sender", number))
-        .collect();
-    let body = "x".repeat(250_000);
-    for (number, sender) in senders.iter_mut().enumerate() {
-        let complete = message(number, number, &body);
-        let input = format!("{complete}<r xmlns='urn:xmpp:sm:3'/><message><body>{body}");
-        sender.write_all(input.as_bytes()).expect("sent");
-    }
-    let mut acknowledged = Vec::new();
-    for (number, sender) in senders.iter_mut().enumerate() {
-        if is_acknowledged(sender) {
-            acknowledged.push((number, number..number + 1));
-        }
-    }
-    capped.assert_within_budget();
-    let monitored = &capped.monitored;
-    assert!(monitored.shed("large_sender") > 0);
-    monitored.wait_until("it is ready again", || monitored.is_ready());
-    drop(senders);
-    capped.assert_nothing_is_lost(&acknowledged);
-}
-
 /// A server with a memory limit.
 struct Capped {
     monitored: Monitored,
@@ -326,5 +285,50 @@ fn receive_all(mut client: BlockingClient, mut missing: HashSet<usize>) {
         }
         // Keep enough for a number that is split between two reads.
         received.drain(..received.len().saturating_sub(32));
+    }
+}
+
+mod long {
+    use super::*;
+
+    #[test]
+    fn several_times_the_load_that_fits_when_messages_are_saved_first() {
+        let _turn = FULL_SIZE.lock();
+        Capped::start("always").survives_slow_readers(readers());
+    }
+
+    #[test]
+    fn several_times_the_load_that_fits_when_messages_are_saved_unless_delivered() {
+        let _turn = FULL_SIZE.lock();
+        Capped::start("unless-delivered").survives_slow_readers(readers());
+    }
+
+    /// Each session sends one large message, and then most of another.
+    #[test]
+    fn many_senders_of_large_stanzas() {
+        let _turn = FULL_SIZE.lock();
+        let capped = Capped::start("always");
+        let address = capped.create_accounts();
+        let mut senders: Vec<TcpStream> = (0..2_000)
+            .map(|number| managed_session(address, "sender", number))
+            .collect();
+        let body = "x".repeat(250_000);
+        for (number, sender) in senders.iter_mut().enumerate() {
+            let complete = message(number, number, &body);
+            let input = format!("{complete}<r xmlns='urn:xmpp:sm:3'/><message><body>{body}");
+            sender.write_all(input.as_bytes()).expect("sent");
+        }
+        let mut acknowledged = Vec::new();
+        for (number, sender) in senders.iter_mut().enumerate() {
+            if is_acknowledged(sender) {
+                acknowledged.push((number, number..number + 1));
+            }
+        }
+        capped.assert_within_budget();
+        let monitored = &capped.monitored;
+        assert!(monitored.shed("large_sender") > 0);
+        monitored.wait_until("it is ready again", || monitored.is_ready());
+        drop(senders);
+        capped.assert_nothing_is_lost(&acknowledged);
     }
 }

@@ -131,21 +131,6 @@ async fn isolated_node_acknowledges_no_message_that_stays_undelivered() {
     world.idle(seconds(15)).await;
 }
 
-#[tokio::test(start_paused = true)]
-async fn presence_converges_if_a_node_returns_before_its_database() {
-    for moves in [false, true] {
-        let mut world = World::new(3, Database::Shared, 1).await;
-        world.inject(Fault::Isolate(2), Duration::ZERO).await;
-        let is_down = |world: &World| world.process(0).unwrap().member.nodes().len() == 2;
-        world.until("the node to be declared down", is_down).await;
-        world.inject(Fault::LoseDatabase(2), Duration::ZERO).await;
-        world.network.heal();
-        world.idle(seconds(if moves { 8 } else { 1 })).await;
-        world.heal().await;
-        world.converge().await;
-    }
-}
-
 /// The links return one after another, as real ones do.
 #[tokio::test(start_paused = true)]
 async fn sessions_survive_a_loss_of_the_quorum() {
@@ -266,4 +251,23 @@ async fn links_are_measured_with_the_offset_of_each_clock() {
     let (_, value) = metrics.split_once(gauge).unwrap();
     let offset: f64 = value.lines().next().unwrap().parse().unwrap();
     assert!((offset + 3_600.0).abs() < 0.1, "{offset}");
+}
+
+mod long {
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn presence_converges_if_a_node_returns_before_its_database() {
+        for moves in [false, true] {
+            let mut world = World::new(3, Database::Shared, 1).await;
+            world.inject(Fault::Isolate(2), Duration::ZERO).await;
+            let is_down = |world: &World| world.process(0).unwrap().member.nodes().len() == 2;
+            world.until("the node to be declared down", is_down).await;
+            world.inject(Fault::LoseDatabase(2), Duration::ZERO).await;
+            world.network.heal();
+            world.idle(seconds(if moves { 8 } else { 1 })).await;
+            world.heal().await;
+            world.converge().await;
+        }
+    }
 }

@@ -12,9 +12,9 @@ use meerkat_tests::failing_sync::FailingSync;
 use meerkat_tests::process::cluster::{ProcessCluster, leader, status, until};
 use meerkat_tests::process::server::ProcessServer;
 
-use super::inspection::audit_archives;
-use super::loop_disk::LoopDisk;
-use super::{
+use crate::cluster::embedded::inspection::audit_archives;
+use crate::cluster::embedded::loop_disk::LoopDisk;
+use crate::cluster::embedded::{
     DEFAULT_TIMEOUTS, Sender, TIMEOUT, body, get, save_messages, three_nodes, until_complete,
 };
 

@@ -5,7 +5,7 @@ use std::fs;
 use meerkat_tests::process::cluster::{ProcessCluster, leader, status, stop, until, up};
 use meerkat_tests::process::server::ProcessServer;
 
-use super::{get, save_messages, three_nodes, until_complete};
+use crate::cluster::embedded::{get, save_messages, three_nodes, until_complete};
 
 #[test]
 fn cluster_forms_again_after_all_addresses_have_changed() {

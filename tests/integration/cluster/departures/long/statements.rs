@@ -11,8 +11,8 @@ use sqlx::Connection;
 use sqlx::postgres::PgConnection;
 use tokio::time::sleep;
 
-use super::nodes::{NODES, Nodes, SETTLED, receives};
-use super::{JULIET, NOTIFICATION, ROMEO};
+use crate::cluster::departures::nodes::{NODES, Nodes, SETTLED, receives};
+use crate::cluster::departures::{JULIET, NOTIFICATION, ROMEO};
 
 /// Creates $1 accounts that have the push registration of the account $2.
 const CREATE: &str = "WITH created AS (

@@ -6,8 +6,8 @@ use std::time::{Duration, Instant};
 use meerkat_tests::process::cluster::{ProcessCluster, stop, until, up};
 use meerkat_tests::process::server::ProcessServer;
 
-use super::inspection::{audit_archives, query_number};
-use super::{Sender, database, until_complete};
+use crate::cluster::embedded::inspection::{audit_archives, query_number};
+use crate::cluster::embedded::{Sender, database, until_complete};
 
 const BALLAST_BYTES: u64 = 100_000_000;
 /// Adds `BALLAST_BYTES` to a collection that the server never reads.

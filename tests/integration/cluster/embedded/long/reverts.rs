@@ -10,9 +10,11 @@ use meerkat_tests::process::cluster::{
 };
 use meerkat_tests::process::server::ProcessServer;
 
-use super::backups::{assert_serves_upload, upload};
-use super::waiting::assert_reported;
-use super::{DEFAULT_TIMEOUTS, database, save_messages, three_nodes, until_complete};
+use crate::cluster::embedded::backups::{assert_serves_upload, upload};
+use crate::cluster::embedded::waiting::assert_reported;
+use crate::cluster::embedded::{
+    DEFAULT_TIMEOUTS, database, save_messages, three_nodes, until_complete,
+};
 use crate::cluster::operator::bootstrap_stopped;
 
 const LIST_USERS: [&str; 4] = ["account", "listUsers", "--domain", "localhost"];
@@ -31,7 +33,7 @@ fn node_with_another_history_than_its_reverted_leader_stops_and_keeps_its_file()
     assert!(has_bytes(&servers[1], "alice@") && !has_bytes(&servers[1], "romeo@"));
 
     for server in &servers {
-        let output = super::comparing::check(server);
+        let output = crate::cluster::embedded::comparing::check(server);
         let text = output.out + &output.error;
         assert!(
             output.code == 1 && text.contains("it has diverged"),
@@ -109,7 +111,7 @@ fn node_that_is_reverted_to_when_it_was_alone_yields_to_the_quorum() {
     nodes.run(&mut servers[0], 0, &[]);
     until_reason(&servers[0], "has diverged");
     servers[0].ctl(&LIST_USERS).refused();
-    assert!(super::get(&servers[0], "http", &path).starts_with("HTTP/1.1 503"));
+    assert!(crate::cluster::embedded::get(&servers[0], "http", &path).starts_with("HTTP/1.1 503"));
     assert!(has_bytes(&servers[0], "bob@"));
 }
 

@@ -10,8 +10,8 @@ use meerkat_tests::client::BlockingClient;
 use meerkat_tests::process::cluster::{ProcessCluster, stop, until};
 use meerkat_tests::process::server::ProcessServer;
 
-use super::inspection::{audit_archives, query_number};
-use super::{body, database, save_messages, three_nodes, until_complete};
+use crate::cluster::embedded::inspection::{audit_archives, query_number};
+use crate::cluster::embedded::{body, database, save_messages, three_nodes, until_complete};
 
 /// Each selects the offset of a table's root page, whose first byte is the b-tree page type.
 const MESSAGE_ROOT: &str = "SELECT (rootpage - 1) * page_size \

@@ -6,8 +6,8 @@ use meerkat_tests::process::cluster::{ProcessCluster, status, stop, until, up};
 use meerkat_tests::process::http::http_request;
 use meerkat_tests::process::server::ProcessServer;
 
-use super::backups::{assert_serves_upload, upload};
-use super::{get, save_messages, three_nodes};
+use crate::cluster::embedded::backups::{assert_serves_upload, upload};
+use crate::cluster::embedded::{get, save_messages, three_nodes};
 
 #[test]
 fn shrinking_to_one_node_keeps_all_uploads() {

@@ -1,0 +1,8 @@
+//! The tests that only the long form runs.
+
+mod disks;
+mod flipped_bits;
+mod handover;
+mod large_copy;
+mod reconfiguring;
+mod reverts;

@@ -1,0 +1,6 @@
+//! The tests that only the long form runs.
+
+mod backup;
+mod cookie;
+mod directories;
+mod restarts;

@@ -1,0 +1,5 @@
+//! The tests that only the long form runs.
+
+mod conflicts;
+mod disk;
+mod standby;
