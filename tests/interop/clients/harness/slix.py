@@ -1,17 +1,21 @@
 """A client on slixmpp."""
 import asyncio
 import copy
+import hashlib
 import ssl
 import xml.etree.ElementTree as ET
 
 from slixmpp import ClientXMPP
 from slixmpp.stanza import Iq, Message, Presence
+from slixmpp.util.sasl.mechanisms import SCRAM
 
 from .client import PATIENCE, Client, NotSeen
 from .stanzas import Stanza
 
 EVENTS = ("session_resumed", "sm_enabled", "sm_failed", "carbon_received", "carbon_sent", "failed_auth",
           "disconnected", "stream_error", "connection_failed", "ssl_invalid_chain")
+# slixmpp's own PBKDF2 is a loop in Python, which costs more than all the rest of a login.
+SCRAM.Hi = lambda self, password, salt, iterations: hashlib.pbkdf2_hmac(self.hash().name, password, salt, iterations)
 
 
 class Slixmpp(Client):
