@@ -186,6 +186,7 @@ def read_in_pages(account, limit, **arguments):
         after = {"after": page["next"]}
 
 
+@pytest.mark.long
 def test_pages_of_chats_and_groups_match_a_model(server):
     choices, juliet, romeo = random.Random(1), server.account("juliet"), server.account("romeo")
     chats, groups = [server.account("friend").jid for _ in range(3)], [light_room(server, romeo, juliet) for _ in range(6)]
@@ -218,6 +219,7 @@ def test_pages_of_chats_and_groups_match_a_model(server):
         assert read_in_pages(juliet, choices.randint(1, 3), unreadOnly=unread_only) == expected
 
 
+@pytest.mark.long
 def test_a_first_page_counts_interleaved_chats_like_the_summary(start_server):
     server = start_server({"modules": {"offline": {"enabled": False}}})
     juliet = server.account("juliet")
@@ -232,6 +234,7 @@ def test_a_first_page_counts_interleaved_chats_like_the_summary(start_server):
     assert counts(juliet, limit=15) == first
 
 
+@pytest.mark.long
 def test_a_room_moves_to_the_first_page_when_a_correction_outlives_its_original(server, log_in):
     talk = Talk.start(server, log_in, "muc_light")
     juliet, original = talk.juliet.account, talk.write("one")

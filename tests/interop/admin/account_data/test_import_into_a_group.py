@@ -1,6 +1,9 @@
 """Imported accounts join a group of invited accounts (docs/features/groups.md)."""
+import pytest
 from meerkat_tests.server import DOMAIN
 from support.logins import finding
+
+pytestmark = pytest.mark.long
 
 
 def test_imported_accounts_join_as_far_as_they_fit(start_server):

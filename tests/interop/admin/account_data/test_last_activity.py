@@ -57,6 +57,7 @@ def test_errors(server):
     assert api.query("last.getLast", LAST, user=juliet.jid).code == "last_not_found"
 
 
+@pytest.mark.long
 def test_old_users_exclude_admins_and_online_and_new_accounts(start_server, log_in):
     server = start_server()
     api = GraphQL(server)
@@ -98,6 +99,7 @@ def test_scans_cover_every_page(start_server):
     assert server.call("account/countUsers", domain=SUBDOMAIN) == 3
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("timestamp", ["2020-02-03 05:05:06+01:00", "2020-02-03t04:05:06z"])
 def test_a_time_may_have_any_form_of_rfc_3339(server, timestamp):
     result = GraphQL(server).mutate("last.setLast", "timestamp", user=server.account().jid, timestamp=timestamp, status="")

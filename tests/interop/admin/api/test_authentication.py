@@ -40,6 +40,7 @@ def test_caller_learns_its_rights(server):
     assert not {"account/listUsers", "server/status"} & set(caller["commands"])
 
 
+@pytest.mark.long
 def test_flood_of_wrong_tokens_locks_out_neither_valid_tokens_nor_clients(start_server, log_in):
     server = start_server()
     juliet = server.account("juliet")
@@ -57,6 +58,7 @@ def test_password_guessing_is_limited(start_server):
     assert status(server.ports["api"], http.basic(*BACKEND)) == 429
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("network", ["127.0.0.0/8", "192.0.2.0/24"])
 def test_trusted_network_needs_no_password_except_from_a_browser(start_server, network):
     port = free_port()

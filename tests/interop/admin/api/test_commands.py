@@ -25,6 +25,7 @@ def test_acknowledged_message_survives_a_kill(start_server, log_in):
     log_in(juliet).hears("saved first")
 
 
+@pytest.mark.long
 def test_lists_come_in_pages(start_server):
     server = start_server()
     jids = sorted(server.account(domain=OTHER_DOMAIN).jid for _ in range(4))
@@ -34,6 +35,7 @@ def test_lists_come_in_pages(start_server):
     assert second == {"items": jids[2:], "next": None}
 
 
+@pytest.mark.long
 def test_long_list_is_streamed(server):
     juliet = server.account("juliet")
     for number in range(80):
@@ -82,6 +84,7 @@ def test_oversized_body_is_refused_before_it_is_sent(server):
         assert connection.recv(100).startswith(b"HTTP/1.1 413 ")
 
 
+@pytest.mark.long
 def test_stop_is_answered(start_server):
     server = start_server()
     assert server.post("server/stop").status == 200

@@ -10,6 +10,8 @@ from meerkat_tests.server import Server
 from support.client_ca import ClientCa
 from support.findings import findings, has, local
 
+pytestmark = pytest.mark.long
+
 
 @pytest.fixture
 def stopped(name_server, tmp_path):
@@ -44,7 +46,6 @@ def test_database_of_another_program_is_reported(stopped, tmp_path):
     assert has(stopped("sqlite", {"storage": {"sqlite": {"path": str(tmp_path / "other.db")}}}), "failed", "another program")
 
 
-@pytest.mark.long
 def test_expired_intermediate_certificate_is_reported(stopped, tmp_path, monkeypatch):
     root = ClientCa(tmp_path / "root")
     middle = ClientCa(tmp_path / "middle", root)
@@ -59,7 +60,6 @@ def test_expired_intermediate_certificate_is_reported(stopped, tmp_path, monkeyp
     assert has(stopped("certificate localhost", settings), "warning", "expired")
 
 
-@pytest.mark.long
 def test_running_server_reports_what_has_changed_under_it(start_server, name_server, tmp_path):
     ca, spam = ClientCa(tmp_path / "partners"), tmp_path / "spam.txt"
     spam.write_text("".join(f"spam{number}.example\n" for number in range(30)))
@@ -91,7 +91,6 @@ def test_running_server_reports_what_has_changed_under_it(start_server, name_ser
     assert has(findings(server, "sqlite", is_running=False), "failed", "import")
 
 
-@pytest.mark.long
 def test_postgres_that_a_server_cannot_use_is_reported(stopped, start_server, name_server):
     def storage(url):
         return {"storage": {"main": "postgres", "postgres": {"url": url}}}

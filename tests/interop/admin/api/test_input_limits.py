@@ -233,6 +233,7 @@ def test_site(server):
     assert b"too long" in Administrator.signed_in(server.administrator).request("account/banUser", arguments).body
 
 
+@pytest.mark.long
 def test_import(tmp_path):
     private = f"<query xmlns='jabber:iq:private'>{EXPANDING}</query>"
     host = f"<host jid='{DOMAIN}'><user name='juliet' password='a long password'>{private}</user></host>"

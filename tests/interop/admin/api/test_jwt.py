@@ -53,6 +53,7 @@ def restart(server, settings):
     server.start()
 
 
+@pytest.mark.long
 def test_domains_that_required_full_jids_get_no_home_by_themselves(start_server):
     server = start_server({"auth": {**JWT, "jwt": {"secret": GENERAL, "require_domain": True}}})
     assert not accepts(server, DOMAIN, GENERAL) and accepts(server, DOMAIN, GENERAL, sub=f"ann@{DOMAIN}")
@@ -96,6 +97,7 @@ def test_a_bare_name_logs_in_to_the_home_domain_only(start_server):
     assert [token_logs_in(*one) for one in tokens] == [False, True] and browser.get("details").status == 401
 
 
+@pytest.mark.long
 def test_a_new_domain_does_not_get_the_bare_names_of_an_earlier_one(start_server):
     server = start_server({"general": {"hosts": [DOMAIN]}, "auth": JWT})
     assert accepts(server, DOMAIN, GENERAL) and not predictions(server)
@@ -103,6 +105,7 @@ def test_a_new_domain_does_not_get_the_bare_names_of_an_earlier_one(start_server
     assert not accepts(server, OTHER_DOMAIN, GENERAL) and accepts(server, DOMAIN, GENERAL)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("hosts, own, error", [
     ([DOMAIN], {"secret": OWN}, None),
     ([DOMAIN, OTHER_DOMAIN], {"secret": OWN}, "auth.jwt.jwks_url"),
@@ -121,6 +124,7 @@ def holder(server, name="ann", domain=DOMAIN, secret=GENERAL, **claims):
     return Account(server, f"{name}@{domain}", signed_jwt(secret, {"sub": name, "exp": int(time.time()) + 600, **claims}))
 
 
+@pytest.mark.long
 def test_an_expired_token_is_no_failed_login(start_server):
     server = start_server({"auth": JWT | {"failed_logins_per_address": 2}})
     for name in ("ann", "bob", "eve"):

@@ -6,6 +6,8 @@ from meerkat_tests.waiting import eventually
 from support.browser import Browser
 from support.graphql import as_user
 
+pytestmark = pytest.mark.long
+
 PUBSUB = "http://jabber.org/protocol/pubsub"
 SERVICE = f"pubsub.{DOMAIN}"
 
@@ -46,7 +48,6 @@ def test_the_user_api_applies_the_minimum_password_length(start_server):
     assert "at least 8 characters" in response["errors"][0]["message"]
 
 
-@pytest.mark.long
 def test_the_invitation_page_applies_the_settings(start_server):
     server = start_server({"modules": {"register": {"min_password_length": 8}}})
     token = server.call("invite/create", domain=DOMAIN)["uri"].partition("preauth=")[2]

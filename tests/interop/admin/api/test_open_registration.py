@@ -29,6 +29,7 @@ def import_users(server, rows):
     return server.run_ctl("account", "importUsers", input=rows)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("store", ["sqlite", pytest.param("postgres", marks=pytest.mark.long)])
 def test_the_check_predicts_each_restriction(request, start_server, store):
     server = start_server({"storage": storage(request, store), "modules": OPEN})
@@ -45,6 +46,7 @@ def test_the_check_predicts_each_restriction(request, start_server, store):
     assert f"at {OTHER_DOMAIN} needs an invitation" in children and "at added.example needs an invitation" in tenant
 
 
+@pytest.mark.long
 def test_the_check_notes_the_limits_of_rooms_and_of_a_failing_filter(start_server):
     server = start_server({"modules": {"filter": {"url": f"http://127.0.0.1:{free_port()}/"}}})
     server.call("group/create", domain=DOMAIN, name="Children", reach="contacts")
@@ -53,6 +55,7 @@ def test_the_check_notes_the_limits_of_rooms_and_of_a_failing_filter(start_serve
     assert failures.startswith("# note: while the message filter fails")
 
 
+@pytest.mark.long
 def test_the_check_passes_without_its_database(tmp_path):
     postgres = {"main": "postgres", "postgres": {"url": f"postgres://meerkat@127.0.0.1:{free_port()}/meerkat"}}
     server = Server(tmp_path, {"storage": postgres, "modules": OPEN | {"reach": {"level": "domain"}}})
@@ -73,6 +76,7 @@ def test_a_new_account_is_limited_by_default_even_without_its_record(start_serve
     assert [answer.xml.find(".//{*}policy-violation") is not None for answer in answers] == [False] * 20 + [True]
 
 
+@pytest.mark.long
 def test_an_interrupted_import_leaves_no_account_without_its_limit(start_server):
     server = start_server()
     server.call("group/create", domain=DOMAIN, name="Children", invited=True, reach="contacts")
@@ -91,6 +95,7 @@ def test_an_interrupted_import_leaves_no_account_without_its_limit(start_server)
     eventually(lambda: [one["jid"] for one in server.call("roster/listContacts", user=users[0])] == users[1:], "the contacts")
 
 
+@pytest.mark.long
 def test_an_import_creates_only_the_accounts_that_fit_into_their_limited_group(start_server):
     server = start_server({"modules": {"groups": {"contacts": 2}}})
     server.account("romeo", is_exact=True)

@@ -13,6 +13,8 @@ from meerkat_tests.waiting import eventually
 from ports import free_port
 from support.streams import MessageStream
 
+pytestmark = pytest.mark.long
+
 
 def test_subscriptions_disable_the_buffering_of_a_proxy(server):
     jid = server.account().jid
@@ -31,7 +33,6 @@ def test_a_request_that_is_too_large_is_not_worth_a_retry(server):
     assert (response.status, response.json["code"]) == (400, "limit")
 
 
-@pytest.mark.long
 def test_requests_without_a_quorum_fail_together_in_time(tmp_path):
     addresses = [f"127.0.0.1:{free_port()}" for _ in range(3)]
     common = {"seeds": addresses, "cookie": "the cookie of the quorum test"}
@@ -52,7 +53,6 @@ def test_requests_without_a_quorum_fail_together_in_time(tmp_path):
         nodes[0].process.kill()
 
 
-@pytest.mark.long
 def test_a_restart_is_refused_if_a_file_is_unreadable(start_server, tmp_path):
     server = start_server()
     server.configure({"modules": {"filter": {"url": "https://127.0.0.1/", "ca": str(tmp_path / "missing.pem")}}})

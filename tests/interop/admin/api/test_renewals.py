@@ -13,6 +13,8 @@ from support.client_ca import ClientCa
 from support.findings import expiries, failing, findings, has, local, notices
 from support.logins import bearer
 
+pytestmark = pytest.mark.long
+
 OVERDUE = "renewal is overdue"
 
 
@@ -62,7 +64,6 @@ def reissued(ca, parent, hours_old, hours_left):
     return parent.openssl("ca", "-config", "ca.cnf", "-batch", "-notext", "-in", ca.folder / "again", *dates)
 
 
-@pytest.mark.long
 def test_intermediate_ca_that_expires_first_warns(start_server, name_server, tmp_path):
     root, old_root = ClientCa(tmp_path / "root"), ClientCa(tmp_path / "old")
     middle = ClientCa(tmp_path / "middle", root)
@@ -87,7 +88,6 @@ def test_intermediate_ca_that_expires_first_warns(start_server, name_server, tmp
     assert warning in found and has(found, "warning", "a CA in storage.kafka.certificate expires in 2 days")
 
 
-@pytest.mark.long
 def test_series_end_with_their_subjects(start_server, name_server, tmp_path):
     ca, spam = tmp_path / "ca.pem", tmp_path / "spam.txt"
     ca.write_bytes(pem(dated(1, 900)))
@@ -103,7 +103,6 @@ def test_series_end_with_their_subjects(start_server, name_server, tmp_path):
     eventually(lambda: not expiries(server) and 1 not in failing(server).values(), "the end of the series")
 
 
-@pytest.mark.long
 def test_refused_files_are_failing_until_they_are_corrected(start_server, name_server, tmp_path):
     own, ca = tmp_path / "own.pem", ClientCa(tmp_path / "fleet")
     dated(80, 10).private_key_and_cert_chain_pem.write_to_path(own)
@@ -121,7 +120,6 @@ def test_refused_files_are_failing_until_they_are_corrected(start_server, name_s
         eventually(lambda expected=expected: failing(server) == expected, lambda: failing(server))
 
 
-@pytest.mark.long
 def test_short_lived_revocation_list_warns_only_when_it_is_overdue(start_server, name_server, tmp_path):
     def publish(hours_old):
         ca.publish("-crl_lastupdate", openssl_time(-hours_old), "-crl_nextupdate", openssl_time(72 - hours_old))
@@ -138,7 +136,6 @@ def test_short_lived_revocation_list_warns_only_when_it_is_overdue(start_server,
     eventually(lambda: expiries(server)[key] > time.time() + 71 * 3600, "the new list")
 
 
-@pytest.mark.long
 def test_files_of_postgres_are_read_again(start_server, name_server, postgres_url, tmp_path):
     own, ca = tmp_path / "own.pem", ClientCa(tmp_path / "database")
     dated(80, 10).private_key_and_cert_chain_pem.write_to_path(own)
@@ -156,7 +153,6 @@ def test_files_of_postgres_are_read_again(start_server, name_server, postgres_ur
     assert has(findings(server, "expiry"), "ok", "sslcert expires in 89 days")
 
 
-@pytest.mark.long
 def test_unavailable_authentication_backend_is_failing(start_server, name_server):
     ldap = {"url": f"ldap://127.0.0.1:{free_port()}", "base": "dc=example,dc=com", "sync_minutes": 60}
     general = {"hosts": [DOMAIN], "name_servers": [name_server.address]}
@@ -166,7 +162,6 @@ def test_unavailable_authentication_backend_is_failing(start_server, name_server
     eventually(lambda: failing(server).get(("directory", DOMAIN)) == 1, "the failed synchronization")
 
 
-@pytest.mark.long
 def test_unavailable_key_set_is_failing(start_server):
     parts = (b'{"alg":"RS256"}', b'{"sub":"juliet"}', b"signature")
     token = b".".join(base64.urlsafe_b64encode(part).rstrip(b"=") for part in parts).decode()

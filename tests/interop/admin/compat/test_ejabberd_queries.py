@@ -8,6 +8,8 @@ from meerkat_tests.waiting import eventually
 from support.ejabberd_api import BAD_REQUEST, YES, named
 from support.rooms import MUC, MUC_SERVICE
 
+pytestmark = pytest.mark.long
+
 CONFERENCE = "{jabber:x:conference}x"
 
 

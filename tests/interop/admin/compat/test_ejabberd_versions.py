@@ -6,6 +6,8 @@ from meerkat_tests.server import ADMIN, BACKEND, DOMAIN, unique
 from ports import free_port
 from support.rooms import light_room, muc_room
 
+pytestmark = pytest.mark.long
+
 ROOMS = f"conference.{DOMAIN}"
 
 
@@ -115,7 +117,6 @@ def test_argument_names_that_only_clients_use(server):
     assert post(server, "change_password", **user) == post(server, "check_password", **user) == (200, 0)
 
 
-@pytest.mark.long
 def test_the_python_client_ejabberdapi(start_server, log_in, tmp_path, monkeypatch):
     server = start_server({"admin": {"ejabberd_api_version": 0}})
     admin = server.account("admin", is_exact=True)
@@ -139,7 +140,6 @@ def test_user_of_the_configuration(server):
     assert post(server, "check_account", http.basic(*BACKEND), user="nobody", host=DOMAIN) == (200, 1)
 
 
-@pytest.mark.long
 def test_administrator_and_default_version(start_server):
     server = start_server({"admin": {"ejabberd_api_version": 0}})
     admin = server.account("admin", is_exact=True)
@@ -152,7 +152,6 @@ def test_administrator_and_default_version(start_server):
     assert post(server, "connected_users_number", credentials)[0] == 401
 
 
-@pytest.mark.long
 def test_get_without_credentials_changes_nothing(start_server):
     """An image on a web page can make a browser in the trusted network send such a request."""
     port = free_port()

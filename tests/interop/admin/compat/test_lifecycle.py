@@ -56,6 +56,7 @@ def test_script_starts_restarts_and_stops_the_server(installation):
     assert log.read_text().count("the main store is") == 2
 
 
+@pytest.mark.long
 def test_invalid_configuration_is_reported_before_the_start(installation):
     installation.configure({"general": {"hots": []}})
     failed = installation.run("start", "--json")
@@ -63,6 +64,7 @@ def test_invalid_configuration_is_reported_before_the_start(installation):
     assert json.loads(failed.stdout)["errors"][0]["extensions"]["code"] == "badConfiguration"
 
 
+@pytest.mark.long
 def test_socket_of_another_data_directory_is_refused(installation):
     failed = installation.run("start", "--socket", installation.folder / "elsewhere.sock")
     assert (failed.returncode, "--data" in failed.stderr) == (2, True)

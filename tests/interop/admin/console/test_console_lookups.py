@@ -122,6 +122,7 @@ def test_last_use_of_a_token_survives_a_restart_but_not_the_token(start_server):
     assert last_use() == used
 
 
+@pytest.mark.long
 def test_log_shows_a_failed_domain_but_no_messages_or_secrets(start_server, name_server, log_in):
     server = start_server({
         "general": {"name_servers": [name_server.address], "log_level": "trace"},

@@ -7,6 +7,8 @@ from meerkat_tests.filter_service import REJECT, FilterService
 from meerkat_tests.server import DOMAIN, unique
 from support.browser import DESKTOP, PHONE
 
+pytestmark = pytest.mark.long
+
 ANDROID = "Mozilla/5.0 (Linux; Android 14; K) AppleWebKit/537.36 Chrome/126.0.0.0 Mobile Safari/537.36"
 IPHONE = "Mozilla/5.0 (iPhone; CPU iPhone OS 17_5 like Mac OS X) AppleWebKit/605.1.15 Version/17.5 Mobile/15E148 Safari/604.1"
 
@@ -29,7 +31,6 @@ def test_page_has_the_operators_name_and_logo_and_the_visitors_language(start_se
     assert "cannot be read" in found["seen"]
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("agent, size, app, first", [(ANDROID, PHONE, "Conversations", "app"), (IPHONE, PHONE, "Monal", "app"),
                                                      (None, DESKTOP, "Gajim", "account")])
 def test_visitors_platform_comes_first(site, browser, agent, size, app, first):
@@ -41,7 +42,6 @@ def test_visitors_platform_comes_first(site, browser, agent, size, app, first):
     assert browser.problems() == []
 
 
-@pytest.mark.long
 def test_installing_comes_first_and_google_play_gets_the_invitation(site, browser):
     def play_link():
         return parse_qs(urlsplit(browser.evaluate("document.querySelector('#recommended a').href")).query)
@@ -59,7 +59,6 @@ def test_installing_comes_first_and_google_play_gets_the_invitation(site, browse
     assert "referrer" not in play_link()
 
 
-@pytest.mark.long
 def test_errors_stand_beside_their_field(site, browser):
     browser.open(page_of(site, site.call("invite/create", domain=DOMAIN)), language="de")
     browser.click("Konto erstellen")
@@ -74,7 +73,6 @@ def test_errors_stand_beside_their_field(site, browser):
     assert site.call("account/checkPassword", user=f"{name}@{DOMAIN}", password="a <long> & 'secret'")["correct"]
 
 
-@pytest.mark.long
 def test_name_that_the_patterns_exclude_is_explained(start_server, browser):
     server = start_server({"modules": {"register": {"name_patterns": ["!admin"]}}})
     browser.open(page_of(server, server.call("invite/create", domain=DOMAIN)))
@@ -83,7 +81,6 @@ def test_name_that_the_patterns_exclude_is_explained(start_server, browser):
     browser.sees("does not allow that username", within="#username-error")
 
 
-@pytest.mark.long
 def test_the_filters_reason_is_shown_and_the_invitation_stays_valid(start_server, browser):
     with FilterService() as service:
         server = start_server(service.settings(checks=["register"]))
@@ -97,7 +94,6 @@ def test_the_filters_reason_is_shown_and_the_invitation_stays_valid(start_server
         browser.sees("Your account is ready")
 
 
-@pytest.mark.long
 def test_reset_link_sets_a_password_once(site, browser):
     jid = site.account().jid
     browser.open(page_of(site, site.call("invite/resetPassword", user=jid)), size=PHONE, agent=ANDROID)
@@ -115,7 +111,6 @@ def test_reset_link_sets_a_password_once(site, browser):
     assert browser.evaluate("username.value") == jid.partition("@")[0]
 
 
-@pytest.mark.long
 def test_only_the_new_link_of_a_replaced_invitation_works(site, console):
     old = site.call("invite/create", domain=DOMAIN, note="For the nurse")
     console.visit("invitations")

@@ -19,6 +19,8 @@ from ports import free_port
 from support.browser import Browser
 from support.graphql import GraphQL
 
+pytestmark = pytest.mark.long
+
 CHECKOUT = Path(__file__).parents[4]
 EXAMPLE = "docs/integrate/tutorial"
 GUIDE = Guide(CHECKOUT / f"{EXAMPLE}.md")
@@ -119,7 +121,6 @@ def test_the_backend_refuses_an_unsigned_webhook(tutorial):
     assert http.request(tutorial.ports["8000"], "POST", "/hook", {"events": []}).status == 401
 
 
-@pytest.mark.long
 def test_two_users_chat_and_one_moderates(tutorial, browser):
     def log_in(tab, name):
         tab.open(tutorial.page_url)
@@ -177,7 +178,6 @@ def test_two_users_chat_and_one_moderates(tutorial, browser):
         assert bob.evaluate("document.querySelector('[name=password]').value") == ""
 
 
-@pytest.mark.long
 def test_the_configuration_gets_no_warning(tutorial):
     assert "Warning" not in tutorial.ctl("server reload")
 
@@ -195,7 +195,6 @@ def test_not_even_the_owner_manages_groups(tutorial):
         assert refusal.code and reason in refusal.errors[0]["message"], refusal.json
 
 
-@pytest.mark.long
 def test_a_token_logs_in_to_one_tenant(tutorial, browser):
     with (tutorial.folder / "meerkat.toml").open("a") as file:
         file.write('modules.reach.level = "domain"\n')
@@ -209,7 +208,6 @@ def test_a_token_logs_in_to_one_tenant(tutorial, browser):
     browser.problems()
 
 
-@pytest.mark.long
 def test_a_recovery_ends_the_lockout_of_an_account_without_a_password(tutorial):
     def status(token):
         return tutorial.user_api("bob@localhost", token).post("{ inbox { listConversations { with } } }").status
@@ -220,7 +218,6 @@ def test_a_recovery_ends_the_lockout_of_an_account_without_a_password(tutorial):
     eventually(lambda: status(tutorial.token("bob")) == 200, "a token from after the recovery", TIMEOUT, 0.3)
 
 
-@pytest.mark.long
 def test_the_page_forgets_a_user_whose_access_has_ended(tutorial, browser):
     browser.open(tutorial.page_url)
     browser.fill({"Name": "ann", "Password": "ann-demo"})

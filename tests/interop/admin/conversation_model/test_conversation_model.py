@@ -103,6 +103,7 @@ def test_one_node(nodes):
     assert run(nodes, 1, steps.deck(is_cluster=False))["tombstone after resumption"]
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("nodes", ["three-sqlite"], indirect=True)
 def test_three_nodes(nodes):
     assert run(nodes, 1, steps.short_deck())["tombstone after resumption"]

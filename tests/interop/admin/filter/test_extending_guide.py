@@ -17,6 +17,8 @@ from ports import free_port
 from support.rooms import muc_room
 from support.webhook_receiver import body_of, new_secret, wait_until_drained
 
+pytestmark = pytest.mark.long
+
 PAGE = Path(__file__).parents[4] / "docs/integrate/extending.md"
 LOOPBACK = "127.0.0.1"
 
@@ -117,7 +119,6 @@ def test_the_component_lists_a_users_own_orders(tmp_path, start_server, log_in):
             romeo.set(f"<delegation xmlns='urn:xmpp:delegation:2'>{forwarded}</delegation>", f"orders.{DOMAIN}")
 
 
-@pytest.mark.long
 def test_events_reach_rabbitmq_across_a_crash_of_the_broker(tmp_path, start_server, log_in):
     ports = {8082: free_port(), 5672: free_port()}
     with (

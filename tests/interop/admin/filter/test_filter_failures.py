@@ -195,6 +195,7 @@ def test_concurrent_requests_are_limited(service, start, log_in):
     assert len(service.requests) == 3
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     "keys, key",
     [

@@ -6,8 +6,11 @@ doc/modules/mod_external_filter.md, and the cases are those of big_tests/tests/e
 import xml.etree.ElementTree as ET
 
 import graphql
+import pytest
 from meerkat_tests.filter_service import FilterService
 from meerkat_tests.messages import create_light_room, error_of, received, send
+
+pytestmark = pytest.mark.long
 
 SCHEMA = graphql.build_schema("""
     type Query { unused: ID }

@@ -67,6 +67,7 @@ def test_everything_else_needs_credentials(server, query):
     assert rejection(GraphQL(server, {}).post(query)) == (401, "no_permissions")
 
 
+@pytest.mark.long
 def test_a_client_is_built_from_introspection_without_credentials(server):
     response = GraphQL(server, {}).post(graphql.get_introspection_query())
     schema = graphql.build_client_schema(response.json["data"])
@@ -138,6 +139,7 @@ def test_an_invalid_argument_prevents_earlier_mutations(api):
     assert not exists(api, name)
 
 
+@pytest.mark.long
 def test_a_failed_non_null_field_nulls_its_category(start_server):
     """`hostTypes` is non-null, and fails if the record of a domain is corrupt."""
     server = start_server()

@@ -186,6 +186,7 @@ def test_interrupted_backup_leaves_no_partial_one(start_server, offline, schedul
     assert names(daily) == [name()]
 
 
+@pytest.mark.long
 def test_doctor_recognizes_manual_backups(start_server, offline):
     server = start_server(offline)
     assert has(findings(server, "backup"), "warning", "no backup is scheduled")

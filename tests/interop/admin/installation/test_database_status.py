@@ -10,6 +10,8 @@ from meerkat_tests import http
 from meerkat_tests.waiting import TIMEOUT, eventually
 from support.clusters import cluster_settings, storage
 
+pytestmark = pytest.mark.long
+
 MEBIBYTE = 1 << 20
 
 
@@ -27,8 +29,8 @@ def send(server, sender, recipient, body):
     server.call("stanza/sendMessage", **{"from": sender.jid, "to": recipient.jid, "body": body})
 
 
-@pytest.mark.parametrize("store", ["sqlite", pytest.param("replicated", marks=pytest.mark.long),
-                                   pytest.param("postgres", marks=pytest.mark.long)])
+@pytest.mark.parametrize("store", ["sqlite", "replicated",
+                                   "postgres"])
 def test_only_undelivered_messages_count_as_waiting(request, start_server, log_in, store):
     cluster = {"cluster": cluster_settings(["meerkat@127.0.0.1"])[0]} if store == "replicated" else {}
     server = start_server({"storage": storage(request, store), **cluster})
@@ -47,7 +49,6 @@ def test_only_undelivered_messages_count_as_waiting(request, start_server, log_i
     assert counts(server) == (3, 0)
 
 
-@pytest.mark.long
 def test_reader_that_blocks_checkpoints_is_reported(start_server):
     server = start_server({"modules": {"offline": {"enabled": False}}})
     account = server.account()

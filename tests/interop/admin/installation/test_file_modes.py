@@ -74,6 +74,7 @@ def test_new_files_are_private_without_a_umask(tmp_path):
     assert shared_files(server.data, *made) == []
 
 
+@pytest.mark.long
 def test_redirected_backup_that_all_can_read_gets_a_warning(server, open_folder):
     with open(open_folder / "backup.tar", "wb") as archive:
         os.chmod(archive.name, 0o644)
@@ -133,6 +134,7 @@ def test_start_corrects_own_files_and_warns_about_others(open_folder):
         assert f"all users can write to {server.data} " in permission_warnings(server)
 
 
+@pytest.mark.long
 @pytest.mark.skipif(os.geteuid() != 0, reason="needs another user")
 def test_database_of_another_owner_is_used_through_its_group(open_folder):
     """Kubernetes' fsGroup leaves such files after runAsUser has changed."""

@@ -6,12 +6,14 @@ import pytest
 from meerkat_tests.waiting import eventually
 from support.logins import logs_in
 
+pytestmark = pytest.mark.long
+
 
 def recent(server):
     return [line["message"] for line in server.call("server/logs", limit=1000)["lines"]]
 
 
-@pytest.mark.parametrize("log_format", ["text", pytest.param("json", marks=pytest.mark.long)])
+@pytest.mark.parametrize("log_format", ["text", "json"])
 def test_logins_are_logged_without_addresses(start_server, log_in, log_format):
     server = start_server({"general": {"log_addresses": False, "log_format": log_format, "log_level": "debug"}})
     start = len(server.log_text())

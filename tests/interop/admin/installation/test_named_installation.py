@@ -12,6 +12,8 @@ from meerkat_tests.server import Server
 from meerkat_tests.waiting import TIMEOUT
 from support.findings import local
 
+pytestmark = pytest.mark.long
+
 
 class Shell:
     """Runs meerkatctl where MEERKAT_DATA leads to a database that a first trial has left."""
@@ -150,7 +152,6 @@ def test_configuration_of_another_user_must_be_named(shell, moved):
         os.chown(moved.config, 0, -1)
 
 
-@pytest.mark.long
 def test_postgres_database_of_another_server_is_refused(shell, tmp_path, postgres_url):
     name, other = "MEERKAT__STORAGE__POSTGRES__URL", postgres_url.replace("?", "_other?")
     settings = {"storage": {"main": "postgres", "postgres": {"url": other}}}
@@ -165,7 +166,6 @@ def test_postgres_database_of_another_server_is_refused(shell, tmp_path, postgre
         assert "localhost" in shell.result("db", "status", "--data", server.data, **direct)["place"]
 
 
-@pytest.mark.long
 def test_doctor_follows_a_responding_socket_and_status_waits_once(shell, name_server, tmp_path):
     with Server(tmp_path, local(name_server)) as server:
         assert str(server.config) in shell.run("doctor", MEERKAT_CTL=server.data / "ctl.sock").stdout

@@ -83,6 +83,7 @@ def test_a_page_has_edits_removals_reactions_and_attachments_applied(server, log
     assert "Hello <b>  (edited)  👍 2  🎉 1" in text and "(removed)" in text
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(("is_room", "seed"), [(False, 1), (True, 2)])
 def test_pages_of_any_size_agree_although_senders_reuse_ids(server, is_room, seed):
     """A reference belongs to the latest message with its ID, also if that is on another page."""
@@ -150,6 +151,7 @@ def test_a_removed_reaction_leaves_no_message_and_no_earlier_reaction(server, is
     assert server.call("inbox/listConversations", user=author.jid)[0]["lastMessage"]["content"]["body"] == "Poem"
 
 
+@pytest.mark.long
 def test_search_matches_only_the_current_text(start_server, server):
     view = {"archive": server.account().jid, "with": f"nobody@{DOMAIN}"}
     assert refusal(server, "message/list", **view, search="apple")[1] == "disabled"

@@ -155,6 +155,7 @@ def test_stanza_id_names_one_of_two_messages_with_the_same_id(server, log_in):
     assert server.call("message/get", archive=recipient.jid, id="a&b", **{"with": sender.jid})["sender"] == sender.jid
 
 
+@pytest.mark.long
 def test_full_offline_queue_stops_an_edit_but_no_removal(start_server, log_in):
     server = start_server({"limits": {"offline_messages": 1}})
     sender, recipient = server.account(), server.account()

@@ -2,7 +2,10 @@
 import sqlite3
 from contextlib import closing
 
+import pytest
 from meerkat_tests.messages import archive, configure, create_room, error_of, received, send
+
+pytestmark = pytest.mark.long
 
 PLACEHOLDER, INVALID, REPAIRED = "urn:example:placeholder", "${namespace}", "invalid-namespace:%24%7Bnamespace%7D"
 REASON = "a namespace name is not a valid URI"

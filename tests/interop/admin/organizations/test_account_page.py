@@ -40,6 +40,7 @@ def test_password_needs_https_and_is_rate_limited(start_server):
     assert [attempt.status for attempt in attempts] == [403, 403, 429]
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("modules", [{"devices": {"account_page": False}}, {"bosh": {"extra_paths": ["/account"]}}])
 def test_page_yields_to_the_configuration(start_server, modules):
     assert http.request(start_server({"modules": modules}).http_port, "GET", "/account/details").status == 404

@@ -89,6 +89,7 @@ def test_an_account_is_bound_at_its_first_use_and_follows_its_entry(slapd, start
         assert not logs_in(user(server, username))
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("leavers", [1, pytest.param(3, marks=pytest.mark.long)])
 def test_the_accounts_of_an_earlier_release_are_bound(slapd, start_server, settings, leavers):
     server = start_server(settings({}))
@@ -190,6 +191,7 @@ def test_a_new_provider_keeps_the_app_passwords(tmp_path, start_server):
         assert Visitor(server).sign_in("romeo") == 403
 
 
+@pytest.mark.long
 def test_a_backend_without_ids_has_no_bindings(server):
     account = server.account()
     for command, arguments in (("releaseSignIn", {"user": account.jid}), ("rebindUsers", {"domain": DOMAIN})):

@@ -272,6 +272,7 @@ def test_session_ends_when_its_ca_expires(fleet, tmp_path):
     assert fleet.account_of(certificate) is None
 
 
+@pytest.mark.long
 def test_doctor_says_ok_only_for_what_it_has_verified(fleet, tmp_path):
     def seen(subject):
         return [line for line in found if re.search(rf"CN={subject.folder.name}\b", line)]
@@ -355,6 +356,7 @@ def test_names_of_a_large_fleet_do_not_overflow_the_certificate_request(fleet, t
     assert fleet.account_of(install_chain(fleet, Chain(pki.leaf(ca), [ca, *pinned], lists=[ca.publish()]))) == SENSOR
 
 
+@pytest.mark.long
 def test_expired_list_refuses_logins_but_closes_no_session(fleet):
     async def expire(stream, _):
         fleet.ca.publish("-crl_lastupdate", PAST[0], "-crl_nextupdate", PAST[1])
@@ -373,6 +375,7 @@ def test_expired_list_refuses_logins_but_closes_no_session(fleet):
         assert fleet.account_of(certificate) is None
 
 
+@pytest.mark.long
 def test_lists_work_as_people_save_them(fleet, tmp_path):
     def install(content):
         fleet.lists.write_bytes(content)
@@ -413,6 +416,7 @@ def test_lists_work_as_people_save_them(fleet, tmp_path):
     assert fleet.account_of(of_branch) is None
 
 
+@pytest.mark.long
 def test_trusted_ca_is_revoked_or_renews_its_key(fleet, tmp_path):
     def accounts_with_lists(*listed, error=""):
         fleet.lists.unlink()
@@ -467,6 +471,7 @@ def test_easy_rsa_issues_and_revokes(fleet, tmp_path):
     assert fleet.account_of(certificate) is None
 
 
+@pytest.mark.long
 def test_nbxmpp_chats_with_a_certificate(fleet, log_in):
     peer = log_in(fleet.account())
     library = gajim(Account(fleet, SENSOR, ""), peer.account.jid, "from Gajim", fleet.required, fleet.ca.issue(xmpp_addr(SENSOR)))

@@ -111,6 +111,7 @@ def test_contacts_and_names_follow_the_directory(slapd, start_server, settings, 
     assert f"nurse@{DOMAIN}" in server.ctl("account", "listUsers", "--domain", DOMAIN)
 
 
+@pytest.mark.long
 def test_directory_and_deletion_lift_no_limit_unannounced(slapd, start_server, settings, log_in):
     server = start_server(settings(slapd.settings()) | {"modules": {"register": {"enabled": True}}})
     synchronize(server)
@@ -124,6 +125,7 @@ def test_directory_and_deletion_lift_no_limit_unannounced(slapd, start_server, s
     assert server.call("account/removeUser", user=f"romeo@{DOMAIN}")["liftedLimits"][0]["accounts"] == [f"romeo@{DOMAIN}"]
 
 
+@pytest.mark.long
 def test_limit_of_a_directory_group_applies_before_the_next_synchronization(slapd, start_server, settings):
     def limits(name):
         return [one["reach"] for one in server.call("account/getUserDetails", user=f"{name}@{DOMAIN}").get("limits", [])]
@@ -147,6 +149,7 @@ def test_limit_of_a_directory_group_applies_before_the_next_synchronization(slap
     assert [one["jid"] for one in contacts] == [f"peter@{DOMAIN}", f"romeo@{DOMAIN}"]
 
 
+@pytest.mark.long
 def test_user_without_an_entry_leaves_all_groups_until_it_returns(slapd, start_server, settings, log_in):
     def group_size(name):
         return server.call("group/details", domain=DOMAIN, name=name)["size"]
@@ -189,6 +192,7 @@ def test_user_without_an_entry_leaves_all_groups_until_it_returns(slapd, start_s
     eventually(lambda: group_size("Everyone") == 6, "the accounts of the former directory")
 
 
+@pytest.mark.long
 def test_account_created_during_a_synchronization_stays_in_its_groups(slapd, start_server, settings):
     def add_paris(request):
         if b"ou=groups" in request:
@@ -210,6 +214,7 @@ def test_account_created_during_a_synchronization_stays_in_its_groups(slapd, sta
         assert "would remove 8 of 8 memberships" in server.run_ctl("group", "sync").stderr
 
 
+@pytest.mark.long
 def test_attributes_may_be_named_by_their_aliases(slapd, start_server, settings, log_in):
     server = start_server(settings(slapd.settings(attribute="userid", name_attribute="surname")))
     synchronize(server)
@@ -254,6 +259,7 @@ def test_silent_directory_changes_nothing(slapd, start_server, settings):
         assert server.ctl("account", "listUsers", "--domain", DOMAIN) == ""
 
 
+@pytest.mark.long
 def test_selected_groups_are_read_in_pages_with_their_nested_groups(tmp_path, start_server, settings):
     crowd = [f"citizen{number}" for number in range(600)]
     with Slapd(tmp_path / "ldap", *VERONA, *map(person, crowd), group("Crowd", *map(dn_of, crowd))) as slapd:
@@ -264,6 +270,7 @@ def test_selected_groups_are_read_in_pages_with_their_nested_groups(tmp_path, st
     ]
 
 
+@pytest.mark.long
 def test_mistaken_settings_are_reported(slapd, start_server, settings):
     for mistake, report in (
         ({"password": "wrong"}, "rejects auth.ldap.bind_dn"),
@@ -274,6 +281,7 @@ def test_mistaken_settings_are_reported(slapd, start_server, settings):
         assert report in finding(server, CHECK)
 
 
+@pytest.mark.long
 def test_local_account_needs_no_directory(slapd, start_server, settings):
     server = start_server(settings({}))
     former = server.account("romeo", is_exact=True)

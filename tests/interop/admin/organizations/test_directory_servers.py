@@ -9,6 +9,8 @@ from support.directories import GROUPS, PASSWORD, PEOPLE, SUFFIX, ActiveDirector
 from support.logins import logs_in
 from support.synchronization import members, roster, stored_groups, synchronize, user
 
+pytestmark = pytest.mark.long
+
 POSIX = ["inetOrgPerson", "posixAccount"]
 
 
@@ -57,7 +59,6 @@ def test_openldap_has_primary_and_private_groups(tmp_path, serve):
         assert server.call("account/getUserDetails", user=f"juliet@{DOMAIN}")["limits"][0]["group"] == "Children"
 
 
-@pytest.mark.long
 def test_empty_groups_do_not_use_up_the_limit(tmp_path, serve):
     empty = (posix_group(f"former{gid}", gid) for gid in range(2, 5_002))
     with Slapd(tmp_path / "ldap", posix_user("juliet", 1), posix_group("Children", 1), *empty) as slapd:
@@ -115,7 +116,6 @@ def test_copies_of_freeipa_make_no_user_ambiguous(tmp_path, serve):
         assert skipped(server) == dict.fromkeys(copies, "the entry is a copy in cn=compat")
 
 
-@pytest.mark.long
 def test_active_directory_has_contacts_and_primary_groups(tmp_path, serve):
     def ad_user(name):
         secret = f'"{PASSWORD}"'.encode("utf-16-le").decode()
@@ -152,7 +152,6 @@ def test_active_directory_has_contacts_and_primary_groups(tmp_path, serve):
         assert_name_is_not_inherited(server, "romeo", lambda: (samba.delete(dn("romeo")), samba.change(ad_user("romeo"))))
 
 
-@pytest.mark.long
 def test_freeipa_has_private_groups_and_inactive_users(tmp_path, serve):
     def ipa_user(name, gid, container, **more):
         return posix_user(name, gid, f"uid={name},{container}", objectClass=[*POSIX, "ipaObject"], ipaUniqueID=new_id(), **more)

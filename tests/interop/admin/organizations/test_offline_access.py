@@ -10,6 +10,8 @@ from support.logins import condition, device_token, logs_in, token_logs_in
 from support.openid import CLIENT_SECRET, Visitor, user
 from support.provider_mocks import CLIENT_ID, MockProvider, error
 
+pytestmark = pytest.mark.long
+
 DAY = 86_400_000
 
 

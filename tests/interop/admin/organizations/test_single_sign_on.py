@@ -114,6 +114,7 @@ def test_web_client_has_no_rights_of_an_administrator(tmp_path, log_in):
             web.join(closed, "Prince")
 
 
+@pytest.mark.long
 def test_passwords_are_limited(site):
     visitor = signed_in(site)
     assert [visitor.post("passwords", name=name).status for name in (" ", "x" * 65, "a\nb", 7)] == [400] * 4
@@ -256,6 +257,7 @@ def test_access_token_logs_in_under_the_same_binding(site, provider):
     assert bearer(site, token) == challenge and bearer(site, provider.access_token(name)) == "success"
 
 
+@pytest.mark.long
 def test_domain_moves_to_a_provider_with_email_addresses(tmp_path, start_server, name_server):
     provider, server = Provider(tmp_path / "provider"), start_server()
     juliet, earlier, general = server.account(), Visitor(server), {"general": {"name_servers": [name_server.address]}}
@@ -287,6 +289,7 @@ def test_domain_moves_to_a_provider_with_email_addresses(tmp_path, start_server,
     assert not logs_in(juliet) and "no password" in finding(server, "local accounts")
 
 
+@pytest.mark.long
 def test_settings_admit_another_domain_and_other_clients(tmp_path, start_server):
     provider = Provider(tmp_path / "provider")
     server = start_server({"auth": provider.settings(claim_domain="Verona.example", audience="chat")})
@@ -331,6 +334,7 @@ def test_client_id_as_the_audience_admits_no_other_client(tmp_path, start_server
             assert bearer(server, provider.access_token("nurse", azp="wiki"))["status"] == "invalid_token"
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("quirk, seen", [("redirect first", "accepts the client"), ("no keys", "has no public key")])
 def test_doctor_understands_authentiks_responses(tmp_path, start_server, name_server, quirk, seen):
     provider, server = Provider(tmp_path / "provider", quirk), start_server()

@@ -70,6 +70,7 @@ def test_dead_postgres_writer_stops_the_server(tmp_path, log_in):
             assert_death_stops_the_server(server, "PostgreSQL writer", log_in)
 
 
+@pytest.mark.long
 def test_any_panic_on_the_raft_thread_stops_the_server(tmp_path):
     with PanickingServer(tmp_path, cluster_of_one()) as server:
         server.panic_at_next_wake_up("Raft call")
@@ -105,6 +106,7 @@ def post(session, room, body, extra=""):
     session.send(f"<message xmlns='jabber:client' to='{room}' type='groupchat' id='{body}'><body>{body}</body>{extra}</message>")
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("task", ["room requests", "room delivery"])
 def test_room_keeps_its_occupants_and_messages_after_a_panic(survivor, log_in, task):
     romeo, juliet = log_in(survivor.account("romeo")), log_in(survivor.account("juliet"))
@@ -153,6 +155,7 @@ def test_resumed_occupant_catches_up_after_a_panic_in_the_archive_read(survivor,
     assert juliet.bodies() == bodies
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("task", ["push notification", "room push"])
 def test_device_is_notified_again_after_a_panic(survivor, log_in, task):
     romeo, juliet, service = (log_in(survivor.account(name)) for name in ("romeo", "juliet", "push"))
@@ -169,6 +172,7 @@ def test_device_is_notified_again_after_a_panic(survivor, log_in, task):
     assert log_in(juliet.account).mam(room).bodies[-2:] == ["during", "afterwards"]
 
 
+@pytest.mark.long
 def test_subscriber_receives_events_after_a_panic_in_its_backlog(survivor, log_in):
     juliet = log_in(survivor.account("juliet"))
 
@@ -259,6 +263,7 @@ def test_queued_message_is_sent_after_a_panic_in_its_route(federation, log_in):
     assert romeo.bodies() == ["during", "afterwards"]
 
 
+@pytest.mark.long
 def test_panic_in_a_bosh_session_frees_its_slot(tmp_path):
     with PanickingServer(tmp_path, {"modules": {"bosh": {"sessions": 1}}}) as server:
         def request(attributes):

@@ -9,6 +9,8 @@ from meerkat_tests.programs import MEERKAT
 from meerkat_tests.waiting import TIMEOUT, eventually
 from support.webhook_receiver import new_secret, sink, wait_until_drained
 
+pytestmark = pytest.mark.long
+
 VALID = {"name": "crm", "url": "https://user:hidden@127.0.0.1:1/hidden?hidden", "secret": new_secret()}
 
 
@@ -58,7 +60,6 @@ def test_invalid_settings_are_refused(tmp_path, webhooks, error):
     assert status != 0 and error in output
 
 
-@pytest.mark.long
 def test_queues_follow_the_names_of_webhooks(start_server, start_receiver):
     kept, removed = start_receiver("kept", lambda _: 503), start_receiver("removed", lambda _: 503)
     healthy, added, moved = start_receiver("healthy"), start_receiver("added"), start_receiver("kept")
@@ -76,7 +77,6 @@ def test_queues_follow_the_names_of_webhooks(start_server, start_receiver):
     assert "removed the queue of a sink that is no longer configured" in server.log_text()
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("store", ["memory", "sqlite"])
 def test_dead_webhook_fills_the_outbox_without_stopping_chat_or_other_webhooks(start_server, start_receiver, store):
     dead, healthy = start_receiver("dead", lambda _: 500), start_receiver("healthy")
@@ -94,7 +94,6 @@ def test_dead_webhook_fills_the_outbox_without_stopping_chat_or_other_webhooks(s
     assert dead.bodies()[-5:] == bodies[-5:] and len(dead.bodies()) < len(bodies)
 
 
-@pytest.mark.long
 def test_hanging_receiver_times_out_and_delays_no_other(start_server, start_receiver):
     release = threading.Event()
     hanging, healthy = start_receiver("hanging", lambda _: release.wait(TIMEOUT) and 200), start_receiver("healthy")
@@ -107,7 +106,6 @@ def test_hanging_receiver_times_out_and_delays_no_other(start_server, start_rece
     assert set(hanging.bodies()) == {"hello"}
 
 
-@pytest.mark.long
 def test_messages_are_not_recorded_for_a_webhook_that_wants_only_accounts(start_server, start_receiver):
     dead = start_receiver("dead", lambda _: 500)
     server = start_server({"webhook": [dead.settings(events=["account"])]})
@@ -117,7 +115,6 @@ def test_messages_are_not_recorded_for_a_webhook_that_wants_only_accounts(start_
     assert server.call("events/status")["bytes"] == before > 0
 
 
-@pytest.mark.long
 def test_receiver_needs_a_trusted_certificate(start_server, start_receiver, tmp_path):
     authority = trustme.CA()
     authority.cert_pem.write_to_path(tmp_path / "ca.pem")
@@ -130,7 +127,6 @@ def test_receiver_needs_a_trusted_certificate(start_server, start_receiver, tmp_
     assert unknown.requests == []
 
 
-@pytest.mark.long
 def test_mongooseim_format_sends_sixteen_conversations_at_once_and_each_in_order(start_server, start_receiver):
     legacy = start_receiver("legacy", lambda _: 503)
     server = start_server({"webhook": [legacy.settings(format="mongooseim")]})
@@ -155,7 +151,6 @@ def test_mongooseim_format_sends_sixteen_conversations_at_once_and_each_in_order
     assert len({request.headers["webhook-id"] for request in legacy.requests}) == 60
 
 
-@pytest.mark.long
 def test_webhook_continues_after_a_copy_to_postgres(start_server, start_receiver, postgres_url):
     receiver = start_receiver("crm")
     settings = {"webhook": [receiver.settings()], "storage": {"main": "sqlite", "postgres": {"url": postgres_url}}}

@@ -95,6 +95,7 @@ def test_either_secret_verifies_a_request_during_rotation(site, crm):
         request.verify(new_secret())
 
 
+@pytest.mark.long
 def test_backlog_arrives_in_order_in_batches_of_at_most_100(site, crm, log_in):
     bodies = [f"line {number}" for number in range(230)]
     send_backlog(site, log_in, bodies, lambda _: 200)
@@ -112,6 +113,7 @@ def test_request_has_at_most_one_mebibyte(site, crm, log_in):
     assert 1_000_000 < max(len(request.body) for request in crm.requests) <= 1 << 20
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("status", [400, pytest.param(413, marks=pytest.mark.long), pytest.param(422, marks=pytest.mark.long)])
 def test_rejected_batch_is_split_and_only_the_bad_event_is_dropped(site, crm, log_in, status):
     before = sink(site.server, "crm")["rejected"]

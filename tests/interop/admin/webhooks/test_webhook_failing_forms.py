@@ -3,6 +3,8 @@ import pytest
 from meerkat_tests.waiting import eventually
 from support.webhook_receiver import sink, wait_until_drained
 
+pytestmark = pytest.mark.long
+
 
 def send(server, account, *bodies):
     for body in bodies:
@@ -27,7 +29,6 @@ def test_failing_message_holds_back_only_its_conversation(start_server, start_re
     assert messages(legacy.confirmed(), romeo) == ["bad", "good"]
 
 
-@pytest.mark.long
 def test_failing_message_is_dropped_while_others_are_accepted(start_server, start_receiver):
     legacy = start_receiver("legacy", lambda request: 500 if request.form["message"].startswith("bad") else 200)
     server = start_server({"webhook": [legacy.settings(format="mongooseim")], "limits": {"offline_messages": 10_000}})
@@ -45,7 +46,6 @@ def test_failing_message_is_dropped_while_others_are_accepted(start_server, star
     assert sink(server, "legacy")["rejected"] == 2
 
 
-@pytest.mark.long
 def test_receiver_that_fails_for_everything_loses_nothing(start_server, start_receiver):
     legacy = start_receiver("legacy", lambda _: 404)
     server = start_server({"webhook": [legacy.settings(format="mongooseim")]})

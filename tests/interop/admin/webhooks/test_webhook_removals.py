@@ -55,6 +55,7 @@ def test_a_removal_on_any_node_reaches_the_relay(request, start_server, start_re
     check_queued_events(nodes[0], nodes[-1], receiver, log_in)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("status", [500, 503])
 def test_the_form_of_a_removed_message_is_not_repeated(start_server, start_receiver, status):
     legacy = start_receiver("legacy", lambda request: status if request.form["message"] == "Rosaline" else 200)
@@ -68,6 +69,7 @@ def test_the_form_of_a_removed_message_is_not_repeated(start_server, start_recei
     assert legacy.confirmed()[0].form["message"] == "Juliet"
 
 
+@pytest.mark.long
 def test_an_enforced_archive_reports_a_group_message_with_no_store(start_server, start_receiver, log_in):
     receiver = start_receiver("backend")
     server = start_server({"webhook": [receiver.settings()], "modules": {"mam": {"enforce": True}}})

@@ -71,6 +71,7 @@ def test_packaged_configuration_converts(name, tmp_path):
     assert report["data"]["config"]["convert"]["needAttention"] <= 3
 
 
+@pytest.mark.long
 def test_refused_conversion_prints_no_configuration(tmp_path):
     file = tmp_path / "mongooseim.toml"
     file.write_text("general.default_server_domain = 'example.com'\n[modules.mod_tenant_isolation]")
@@ -80,6 +81,7 @@ def test_refused_conversion_prints_no_configuration(tmp_path):
     assert json.loads(run(MEERKATCTL, "config", "convert", "--json", file).stdout)["errors"]
 
 
+@pytest.mark.long
 def test_only_admins_create_rooms_and_service_nodes(new_target, log_in):
     restricted = {"creators": "admins"}
     server = new_target({"general": {"admins": ["nurse@example.com"]}, "modules": {"muc": restricted, "pubsub": restricted}})

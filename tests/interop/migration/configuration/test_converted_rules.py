@@ -12,6 +12,8 @@ from meerkat_tests.stream import Refused, Stream
 from meerkat_tests.waiting import eventually
 from meerkat_tests.xmpp import MUC, form
 
+pytestmark = pytest.mark.long
+
 ROOM = f"hall@conference.{DOMAIN}"
 EJABBERD = f"hosts: [{DOMAIN}, {OTHER_DOMAIN}]\nlisten: [{{module: ejabberd_c2s, port: 5222, access: c2s}}]\n"
 

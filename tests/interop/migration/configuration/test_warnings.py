@@ -6,6 +6,8 @@ import pytest
 from meerkat_tests.certificates import Certificates
 from meerkat_tests.programs import MEERKAT, MEERKATCTL
 
+pytestmark = pytest.mark.long
+
 HTTP_LOGIN = "auth = {directory = 'http', http.url = 'https://accounts.example'}"
 PROXIED = "listen = {c2s = [], s2s = [], http = [{trusted_proxies = %s}]}"
 

@@ -5,6 +5,8 @@ from meerkat_tests.server import BACKEND, DOMAIN, OTHER_DOMAIN, SUBDOMAIN, Serve
 from meerkat_tests.waiting import eventually
 from meerkat_tests.xmpp import PUBSUB, StanzaError
 
+pytestmark = pytest.mark.long
+
 # This name is not below its served domain, and looks like a MUC Light service of another one.
 ROOMS = f"muclight.{DOMAIN}"
 SETTINGS = {
@@ -53,13 +55,11 @@ def test_services_answer_at_their_configured_domains(romeo):
             services(romeo, unused)
 
 
-@pytest.mark.long
 def test_rights_follow_the_served_domain_and_not_the_suffix(server):
     for domain, status in ((SUBDOMAIN, 200), (DOMAIN, 403)):
         assert server.post("muc/listRooms", {"mucDomain": ROOMS}, server.create_token("manage", domain)).status == status
 
 
-@pytest.mark.long
 def test_admin_interfaces_use_the_configured_domains(server):
     owner = server.account(domain=SUBDOMAIN)
     room = {"name": "rest", "owner": owner.jid, "nick": "owner"}
@@ -72,7 +72,6 @@ def test_admin_interfaces_use_the_configured_domains(server):
     assert http.request(server.http_port, "GET", "/web-client.json").json["rooms"] == f"muc.{DOMAIN}"
 
 
-@pytest.mark.long
 def test_removing_a_domain_deletes_only_its_own_rooms(server):
     owner = server.account().jid
     for domain in ("added.example", "tenant.example"):

@@ -3,6 +3,8 @@ import pytest
 from meerkat_tests.server import DOMAIN
 from moving.xep0227 import JULIET, PASSWORD, archive, document, message, user
 
+pytestmark = pytest.mark.long
+
 ARCHIVE = archive((f"id-{number}", 1_704_100_001_000_000, message(f"secret {number}")) for number in range(2))
 VALID = document(user("juliet", ARCHIVE)).encode()
 
@@ -47,7 +49,6 @@ def test_unusable_entries_are_losses(new_target, file):
     assert report["counts"][DOMAIN]["archivedMessages"] == 1
 
 
-@pytest.mark.long
 def test_a_deeply_nested_message_costs_only_itself(new_target, file):
     file.write_bytes(VALID.replace(b"</body>", b"</body>" + b"<a>" * 2000 + b"</a>" * 2000, 1))
     report = new_target().import_from("xep-0227", file, "--dry-run", status=1)
@@ -55,7 +56,6 @@ def test_a_deeply_nested_message_costs_only_itself(new_target, file):
     assert report["counts"][DOMAIN]["archivedMessages"] == 1
 
 
-@pytest.mark.long
 def test_edited_files_are_read(new_target, file, log_in):
     """Both files have a byte order mark, CRLF and comments. The main file also includes itself."""
     edited = user("juliet", ARCHIVE).replace("secret 1<", "one\n<!-- note --><![CDATA[<two>]]> &amp; &#x416;<")

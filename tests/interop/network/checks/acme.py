@@ -80,7 +80,7 @@ async def acme_never_attempts_a_fifth_failing_validation_within_an_hour():
     assert pebble.orders() == 4 and (await server.status())["failures"] == 4
 
 
-@short
+@long
 async def acme_registers_with_an_external_account():
     key = "zWNDZM6eQGHWpSRTPal5eIUYFTu7EajVIoguysqZ9wG44nMEtx3MUAsUDkMTQ12W"
     pebble = await Pebble(external_accounts={"kid-1": key}).start()

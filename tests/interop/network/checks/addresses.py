@@ -75,7 +75,7 @@ async def names_that_only_stringprep_allows():
     assert await server.metric('meerkat_s2s_stanzas_dropped_total{stream="incoming"}') == 0
 
 
-@short
+@long
 async def ejabberd_rejects_an_address_and_the_stream_stays_open():
     server, peer = await asyncio.gather(Meerkat(OPEN).start(), Ejabberd().start())
     ours, theirs = await user(server, "juliet"), await client(peer)
@@ -153,7 +153,7 @@ async def gateway_names(count):
         await gate.ask(f"<iq type='get' id='set' from='{name}@{domain}' to='{service}'>{items}</iq>", answer)
 
 
-@short
+@long
 async def names_of_a_gateway_are_kept_and_stored():
     await gateway_names(1)
 
@@ -163,7 +163,7 @@ async def names_of_a_gateway_pass_between_nodes():
     await gateway_names(3)
 
 
-@short
+@long
 async def a_component_learns_what_is_wrong_with_a_stanza():
     server = await Meerkat(GATE).start()
     host, room = server.domain, f"hall@conference.{server.domain}"
@@ -190,7 +190,7 @@ async def with_a_labels(name, settings, is_first, **prosody):
     await lab.until(lambda: server.streams(domain=name, direction="out", waiting=0), "confirmations")
 
 
-@short
+@long
 async def a_server_that_knows_only_its_a_labels():
     dialback = 's2s.policy = "dialback"'
     await asyncio.gather(with_a_labels("bücher.example", "", True), with_a_labels("küche.example", "", False),

@@ -1,5 +1,5 @@
 """The requests of apps that cannot be run here, with the nodes and options that their sources name."""
-from checks import short
+from checks import long
 from checks.pubsub import NICK, ask
 from clients import client
 from devices import form
@@ -18,7 +18,7 @@ async def publish(party, to, node, id, payload, **values):
                          f"<publish-options>{options('publish-options', **values)}</publish-options>")
 
 
-@short
+@long
 async def the_login_of_conversations():
     server = await Meerkat().start()
     phone, stranger = await client(server), await client(server)
@@ -48,7 +48,7 @@ async def the_login_of_conversations():
         await ask(stranger, phone.jid, f"<items node='{node}'/>", f"id='{id}'" if values is public else "<error", type="get")
 
 
-@short
+@long
 async def the_posts_and_comments_of_movim():
     server = await Meerkat().start()
     author, reader, service = await client(server), await client(server), f"pubsub.{server.domain}"

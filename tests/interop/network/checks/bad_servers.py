@@ -87,7 +87,7 @@ async def a_broken_stream_is_resumed_or_its_messages_are_known_again():
     assert re.findall("<body>(.*?)<", "".join(juliet.stanzas)) == ["one", "two", "three", "three"]
 
 
-@short
+@long
 async def a_flood_fills_its_own_bucket():
     server = await Meerkat("s2s.bytes_per_second = 20000\ns2s.burst_bytes = 20000").start()
     juliet, flooder, other = await client(server), Scripted(), Scripted()

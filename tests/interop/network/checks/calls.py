@@ -82,7 +82,7 @@ def is_lossless(output):
     return bool(counts) and counts[-1][0] == counts[-1][1] != "0"
 
 
-@short
+@long
 async def turn_ends_with_the_account_on_every_node(on_postgres=True):
     nodes = await meerkats(2, on_postgres=on_postgres)
     for node in nodes:
@@ -125,7 +125,7 @@ async def turn_ends_with_the_account_on_every_node(on_postgres=True):
     assert await call.request(REFRESH) == 403
 
 
-@short
+@long
 async def monal_keeps_both_transports():
     """MLVoIPProcessor.m merges the first result of a request for credentials into each listed service."""
     def services(xml):

@@ -70,7 +70,7 @@ async def restarts_under_load(nodes):
     return f"{len(received())} arrived, none lost, {received().total() - len(received())} twice"
 
 
-@short
+@long
 async def instances_share_and_take_over():
     return await restarts_under_load(await meerkats(1, GATE + "wait_seconds = 120"))
 
@@ -118,7 +118,7 @@ async def delegation_and_privileges():
     await gate.expect("type='unavailable'", nurse.full)
 
 
-@short
+@long
 async def a_component_discovers_the_features_that_it_provides():
     # Its request needs its own reply, which follows on the same stream (delivery: no-self-wait).
     server = await Meerkat(GATE + 'delegate = ["urn:example:moods"]').start()
@@ -131,7 +131,7 @@ async def a_component_discovers_the_features_that_it_provides():
     await gate.expect("id='own'", "moods#deep")
 
 
-@short
+@long
 async def a_filter_delegates_only_requests_with_its_attribute():
     server = await Meerkat(GATE + 'delegate = ["urn:xmpp:mam:2 node"]').start()
     juliet, gate = await client(server), await component(server)
@@ -141,7 +141,7 @@ async def a_filter_delegates_only_requests_with_its_attribute():
     await gate.expect("<forwarded", "node='news'")
 
 
-@short
+@long
 async def a_gateway_sets_the_subscriptions_of_its_own_contacts():
     server = await Meerkat(GATE + 'privileges = { roster = "both" }').start()
     juliet, gate = await client(server), await component(server)
@@ -169,7 +169,7 @@ async def a_gateway_sets_the_subscriptions_of_its_own_contacts():
     await juliet.expect("type='set'", "456@", "subscription='none'")
 
 
-@short
+@long
 async def subscriptions_and_retractions_of_a_component_arrive_whole():
     server = await Meerkat(GATE).start()
     juliet, gate = await client(server), await component(server)
@@ -190,7 +190,7 @@ async def subscriptions_and_retractions_of_a_component_arrive_whole():
     assert juliet.find("<result", "<retracted") and juliet.find("<result", "stays") and not juliet.find("<result", "villain")
 
 
-@short
+@long
 async def a_component_uploads_within_its_quota():
     server = await Meerkat(GATE + "upload_files_per_day = 2\nupload_bytes_per_day = 10\nprivileges = { upload = true }").start()
     gate, service = await component(server), f"upload.{server.domain}"

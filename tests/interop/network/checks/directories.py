@@ -149,7 +149,7 @@ async def a_disabled_account_loses_its_sessions_and_push():
     has(await juliet.by_password(inline=f"<resume {SM} h='0' previd='{juliet.previd}'/>{BIND}"), "<failed", "<bound", "max='600'")
 
 
-@short
+@long
 async def http_refusals_count_as_failed_logins():
     async def answer(request):
         password = (await request.post()).get("pass", "401")
@@ -165,7 +165,7 @@ async def http_refusals_count_as_failed_logins():
     has(await server.ctl("doctor", code=1), "401 Unauthorized; check auth.http.authorization")
 
 
-@short
+@long
 async def a_service_for_mongooseim_is_queried_by_get():
     is_deployed = True
 
@@ -188,7 +188,7 @@ async def a_service_for_mongooseim_is_queried_by_get():
     assert server.log().count("authentication backend returned 404") == 1, server.log()
 
 
-@short
+@long
 async def token_rotation_does_not_outlast_the_password():
     def expiry(answer):
         return datetime.fromisoformat(attribute("expiry", has(answer, "<token"))).timestamp()
@@ -204,7 +204,7 @@ async def token_rotation_does_not_outlast_the_password():
     assert abs(expiry(await romeo.by_password()) - time.time() - 30 * DAY) < 60
 
 
-@short
+@long
 async def a_self_signed_certificate_is_its_own_ca():
     def self_signed(name):
         lab.shell(f"openssl req -x509 {lab.NEW_KEY} -subj /CN={name} -keyout {name}.key -out {name}.crt")
@@ -225,7 +225,7 @@ async def a_self_signed_certificate_is_its_own_ca():
         has(await Device(server, "romeo").by_password(), outcome)
 
 
-@short
+@long
 async def https_requests_use_the_proxy():
     requests = []
 
@@ -352,7 +352,7 @@ async def a_signed_token_is_a_password():
             has(await romeo.by_password(token(alg)), "<bound")
 
 
-@short
+@long
 async def tokens_of_real_providers_are_accepted():
     server = await with_jwt().start()
     romeo = Device(server, "romeo")
@@ -363,7 +363,7 @@ async def tokens_of_real_providers_are_accepted():
     has(await Device(server, "42").by_password(signed_token(sub=42)), "<bound")
 
 
-@short
+@long
 async def key_sets_of_real_providers_are_accepted():
     def encode(data):
         return base64.urlsafe_b64encode(data).decode().rstrip("=")
@@ -382,7 +382,7 @@ async def key_sets_of_real_providers_are_accepted():
     await asyncio.gather(log_in({"kid": 7, "n": base64.b64encode(b"\0" + modulus).decode()}), log_in({"x": None, "y": None}))
 
 
-@short
+@long
 async def the_log_explains_each_rejected_token():
     server = await with_jwt('auth.jwt.issuer = "us"\nauth.failed_logins_per_account = "none"').start()
     for reason, token in {

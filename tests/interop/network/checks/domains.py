@@ -72,7 +72,7 @@ async def a_disabled_domain_notifies_guests_of_rooms_that_are_not_loaded():
     await guest.expect("type='unavailable'", f"{room}/{guest.user}", "code='332'")
 
 
-@short
+@long
 async def many_domains_share_streams():
     ours, theirs = await Meerkat().start(), await Meerkat().start()
     romeo = await client(theirs)

@@ -4,7 +4,7 @@ import os
 import aiohttp
 
 import lab
-from checks import short
+from checks import long, short
 from checks.web import FRAMING, ask, http, websocket
 from devices import has
 from servers import Meerkat
@@ -52,7 +52,7 @@ async def plain_http_carries_no_credentials():
         has(await (await proxy.get(f"{plain}/chat/")).text(), "trusted_proxies")
 
 
-@short
+@long
 async def a_private_proxy_of_an_https_url_needs_no_setting():
     server = await Meerkat('general.http_url = "https://DOMAIN"').start()
     async with http(PUBLIC) as public, private_http() as proxy:
@@ -63,7 +63,7 @@ async def a_private_proxy_of_an_https_url_needs_no_setting():
         assert await offers_login(proxy, server, **{"X-Forwarded-Proto": "http", "Origin": f"https://{server.domain}"})
 
 
-@short
+@long
 async def only_the_domain_localhost_is_exempt():
     server = Meerkat()
     server.environment = {"MEERKAT__GENERAL__HOSTS": f"localhost,{server.domain}"}
@@ -105,7 +105,7 @@ async def metrics_need_a_configured_address():
             assert [await status(session, f"http://{server.address}:19100/{path}") for path in paths] == expected
 
 
-@short
+@long
 async def a_sibling_joins_without_a_secret_if_its_name_resolves():
     first = Meerkat()
     nodes = first, *(Meerkat(domain=first.domain, pem=first.pem) for _ in range(3))

@@ -2,7 +2,7 @@
 import lab
 from apps.app import App
 from apps.dino import Dino
-from checks import long, short
+from checks import long
 from checks.replays import INVITED_ONLY
 from devices import has
 from servers import Meerkat, meerkats
@@ -21,7 +21,7 @@ async def until_applied(server, name, seconds=200):
     await lab.until(is_applied, f"the contacts of {name}", seconds)
 
 
-@short
+@long
 async def doctor_finds_a_room_that_a_group_cannot_join():
     server = await Meerkat(INVITED_ONLY).start()
     owner, _ = await create_accounts(server, 2)

@@ -43,7 +43,7 @@ def replace_settings(server, old, new):
     file.write_text(file.read_text().replace(old, new))
 
 
-@short
+@long
 async def a_closed_configuration_directory_is_not_taken_for_an_empty_one():
     closed = "mkdir -m 750 /etc/meerkat; touch /etc/meerkat/meerkat.toml"
     for *command, expected in (BINARY, "--check", 1), (BINARY, 1), (BINARY, "--config-exit-code", "2", 2), (CTL, "doctor", 1):
@@ -54,14 +54,14 @@ async def a_closed_configuration_directory_is_not_taken_for_an_empty_one():
     assert "chown -R" in (await as_nobody("mkdir -m 700 volume", BINARY, "--data", "volume"))[1]
 
 
-@short
+@long
 async def meerkatctl_asks_for_sudo_if_the_package_is_closed_to_it():
     for command in ["status"], ["doctor"], ["invite", "list"]:
         code, output = await as_nobody("mkdir -m 750 /etc/meerkat /var/lib/meerkat", CTL, *command)
         assert code == 3 and "/var/lib/meerkat/ctl.sock: run meerkatctl with sudo" in output, (command, code, output)
 
 
-@short
+@long
 async def a_taken_port_for_redirects_does_not_stop_xmpp():
     server = Meerkat()
     https = '5443, tls = "direct" }'
@@ -78,7 +78,7 @@ async def a_taken_port_for_redirects_does_not_stop_xmpp():
     assert await server.metric("meerkat_unbound_listeners") == 0
 
 
-@short
+@long
 async def restart_is_refused_if_a_new_port_is_taken():
     server = await Meerkat().start()
     session = await client(server)

@@ -80,7 +80,7 @@ def mechanisms_in(feature, features):
     return sorted(re.findall("<mechanism>(.*?)<", re.search(f"<{feature}.*?(<inline|</mechanisms)", features)[0]))
 
 
-@short
+@long
 async def sasl2_binds_the_channel_on_tls_1_2():
     server = await Meerkat().start()
     phone = Tls12Device(server, (await device(server)).user, "ENDP")
@@ -100,7 +100,7 @@ async def sasl2_binds_the_channel_on_tls_1_2():
     has(base64.b64decode(text_of("challenge", answer)).decode(), f"h={encode(hashlib.sha256(seen.encode()).digest())}")
 
 
-@short
+@long
 async def an_offer_without_channel_binding_is_confirmed_for_monal():
     server = await Meerkat('auth.mechanisms = ["SCRAM-SHA-256", "SCRAM-SHA-1", "PLAIN"]').start()
     phone = await device(server)
@@ -109,7 +109,7 @@ async def an_offer_without_channel_binding_is_confirmed_for_monal():
     assert phone.challenge["d"] == encode(hashlib.sha256(seen.encode()).digest())
 
 
-@short
+@long
 async def a_temporary_failure_ends_a_sasl2_stream():
     server = await Meerkat("auth.failed_logins_per_account = 1").start()
     phone = await device(server)
@@ -168,7 +168,7 @@ async def devices_are_listed_and_revoked():
     return (await server.ctl(f"device list --user {phone.jid}")).splitlines()[0]
 
 
-@short
+@long
 async def a_device_that_binds_its_own_resource_is_revoked():
     """Monal logs in by SASL2 with the password, and does not use Bind 2."""
     server = await Meerkat().start()
@@ -184,7 +184,7 @@ async def a_device_that_binds_its_own_resource_is_revoked():
     assert not listed["connected"] and not listed.get("push"), listed
 
 
-@short
+@long
 async def every_session_of_a_device_is_revoked():
     server = await Meerkat().start()
     phone, wires = Device(server, (await client(server)).user), []
@@ -205,7 +205,7 @@ async def every_session_of_a_device_is_revoked():
     assert not listed["connected"] and not listed.get("push"), listed
 
 
-@short
+@long
 async def a_session_that_is_cut_at_its_login_is_resumed():
     server = await Meerkat().start()
     phone = await device(server)
@@ -219,7 +219,7 @@ async def a_session_that_is_cut_at_its_login_is_resumed():
         has(await phone.by_password(inline=f"<resume {SM} previd='{previd}' h='0'/>"), "<resumed")
 
 
-@short
+@long
 async def a_device_that_resumes_anothers_session_is_revoked():
     server = await Meerkat().start()
     first = await device(server)
@@ -278,7 +278,7 @@ async def xmpp_js_keeps_its_token_across_nodes():
     has((await log_in(f"xmpp://{one.address}:5222", token=second["token"]))["failure"], EXPIRED)
 
 
-@short
+@long
 async def a_plain_login_strengthens_weak_credentials_and_keeps_tokens():
     server = await Meerkat().start()
     salted = hashlib.pbkdf2_hmac("sha1", b"secret", b"salt", 64)
@@ -327,7 +327,7 @@ def have_one_key(*nodes):
     return len({(node.folder / "data/fast.key").read_text() for node in nodes}) == 1
 
 
-@short
+@long
 async def a_token_is_valid_on_every_node_with_the_well_known_cookie():
     first, second = [await node.start() for node in nodes_with_the_well_known_cookie()]
     await lab.until(lambda: have_one_key(first, second), "one token key")

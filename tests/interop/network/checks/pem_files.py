@@ -82,7 +82,7 @@ async def log_in(server):
     await Device(server, "romeo").by_password(signed_token({"alg": "RS256"}))
 
 
-@short
+@long
 async def hand_made_files_of_postgres():
     pem = lab.certificate("meerkat")
     by_hand(pem, pem.read_text())
@@ -90,7 +90,7 @@ async def hand_made_files_of_postgres():
     await shakes_hands(f'storage.main = "postgres"\nstorage.postgres.url = "{url}"', is_postgres=True)
 
 
-@short
+@long
 async def hand_made_ca_files_of_storage_and_tracing():
     await asyncio.gather(
         shakes_hands('storage.kafka = { brokers = ["HOST:4443"], tls = true, ca = "CA_FILE" }'),
@@ -100,7 +100,7 @@ async def hand_made_ca_files_of_storage_and_tracing():
         shakes_hands('tracing = { endpoint = "https://HOST:4443", ca = "CA_FILE" }', client))
 
 
-@short
+@long
 async def hand_made_ca_files_of_authentication_backends():
     await asyncio.gather(*(shakes_hands(settings, log_in) for settings in (
         'auth.directory = "ldap"\nauth.ldap = { url = "ldaps://HOST:4443", base = "o=verona", ca = "CA_FILE" }',
@@ -110,7 +110,7 @@ async def hand_made_ca_files_of_authentication_backends():
         'auth.directory = "http"\nauth.http.url = "https://HOST:4443"')))
 
 
-@short
+@long
 async def hand_made_files_of_push_services():
     (host, shaken), server = await tls_mock(), Meerkat()
     apple = by_hand(server.folder / "apple.p8", lab.shell("openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256"))
@@ -140,7 +140,7 @@ def join_cluster(node, nodes, storage=""):
                    f'seeds = {seeds}, ca = "{folder}/ca.crt", certificate = "{own}.crt", key = "{own}.key" }}')
 
 
-@short
+@long
 async def hand_made_files_of_a_node():
     first, second = Meerkat(), Meerkat()
     join_cluster(first, [first])
@@ -159,7 +159,7 @@ async def hand_made_files_of_a_cluster():
     await romeo.expect("<body>hello")
 
 
-@short
+@long
 async def a_damaged_chain_of_an_added_domain_is_refused():
     server, name = await Meerkat('tls.seal_key = "the seal of the lab"').start(), "added.example"
     pem = lab.certificate(name)

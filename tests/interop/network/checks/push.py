@@ -72,7 +72,7 @@ async def the_gateway_wakes_devices_that_are_away():
         await friend.ask(f"push.{server.domain}", command("register-push-web", {"endpoint": place, **services.keys}), "not-acceptable", type="set")
 
 
-@short
+@long
 async def silence_and_mentions_wake_and_acknowledgements_do_not():
     services = await Services().start()
     server = await Meerkat(f'{services.settings}modules.push.content = "body"\nmodules.push.unacknowledged_seconds = 10').start()
@@ -115,7 +115,7 @@ async def another_server_is_told_of_no_account():
     assert field("message-count", publish) == "1" and not any(word in publish for word in ("private", phone.user, friend.user)), publish
 
 
-@short
+@long
 async def a_burst_of_notifications_shares_one_connection():
     services = await Services().start()
     server = await Meerkat(services.settings).start()
@@ -142,7 +142,7 @@ async def retries_follow_the_push_services_answer():
         assert pause >= 16 if name == "throttled" else first["status"] == 401, (name, pause)
 
 
-@short
+@long
 async def apns_gets_a_new_connection_when_it_refuses_the_provider_token():
     for name, status in ("expired", 403), ("renewed", 429):
         services = await Services().start()
@@ -155,7 +155,7 @@ async def apns_gets_a_new_connection_when_it_refuses_the_provider_token():
         assert await server.metric('meerkat_push_wake_ups_total{result="failed"}') == 0
 
 
-@short
+@long
 async def only_a_final_answer_of_apns_or_fcm_deletes_a_registration():
     services = await Services().start()
     server = await Meerkat(services.settings).start()
@@ -177,7 +177,7 @@ async def only_a_final_answer_of_apns_or_fcm_deletes_a_registration():
     assert not services.script.told()
 
 
-@short
+@long
 async def a_remote_room_notifies_a_hibernating_occupant_once():
     services = await Services().start()
     server = await Meerkat(f'{services.settings}modules.push.content = "body"\nmodules.push.grace_seconds = 0').start()
@@ -200,7 +200,7 @@ async def a_remote_room_notifies_a_hibernating_occupant_once():
     assert not services.script.told()
 
 
-@short
+@long
 async def siskin_can_decrypt_its_notifications():
     server = await Meerkat("modules.muc.lock_new_rooms = false").start()
     phone, service, friend = await device(server), await device(server), await client(server)
@@ -293,7 +293,7 @@ async def notify_until_rejections_expire(services, server, name):
             return
 
 
-@short
+@long
 async def a_wrong_apns_environment_deletes_no_registration():
     services = await Services().start()
     wrong = services.settings.replace(f'apns.url = "https://{services.host}"', f'apns.url = "https://{services.host}/sandbox"')
@@ -338,7 +338,7 @@ async def a_bad_token_expires_while_apns_accepts_others():
     assert len(services.script.told(device="bad")) > 1 and not await server.findings("push")
 
 
-@short
+@long
 async def an_unreachable_push_service_is_reported_once():
     services = await Services().start()
     server = await Meerkat(services.settings.replace(f'modules.push.ca = "{lab.CA}"', "")).start()

@@ -51,7 +51,7 @@ async def visit(server, peer):
     await guest.expect("code='301'")
 
 
-@short
+@long
 async def guests_of_each_peer():
     server, *peers = await asyncio.gather(*(one.start() for one in (Meerkat(OPEN), Meerkat(), Prosody(), Ejabberd())))
     await asyncio.gather(*(visit(server, peer) for peer in peers))

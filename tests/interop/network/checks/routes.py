@@ -75,7 +75,7 @@ async def a_dead_first_target_and_direct_tls():
     assert f"other servers see a certificate for {theirs.domain}" in await theirs.ctl("doctor")
 
 
-@short
+@long
 async def a_stanza_that_their_server_does_not_take_costs_no_other():
     limits = "<limits xmlns='urn:xmpp:stream-limits:0'><max-bytes>20000</max-bytes></limits>"
     server, peer = await Meerkat().start(), await Scripted(f"<sm {SM}/>{limits}", external="failure").start()

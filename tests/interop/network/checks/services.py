@@ -56,7 +56,7 @@ async def an_invitation_makes_one_account_and_a_contact():
     has((await newcomer(server, "late", token)).welcome, "item-not-found")
 
 
-@short
+@long
 async def an_invitation_approves_a_pending_request():
     server = await Meerkat().start()
     juliet, romeo = await client(server), await client(server)
@@ -107,7 +107,7 @@ async def admins_have_the_commands_of_the_tool():
     has(await paris.by_password(), "<account-disabled")
 
 
-@short
+@long
 async def a_page_does_not_count_cold_messages():
     server = await Meerkat('modules.mam.cold.store = "disk"').start()
     juliet = await client(server)

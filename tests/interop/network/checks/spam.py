@@ -67,7 +67,7 @@ async def join(party, room):
     return "forbidden" not in await party.expect("<presence", f"from='{room}/{party.user}'")
 
 
-@short
+@long
 async def spam_lists_of_prosody(on_postgres=True):
     source, service, curator = await list_service()
     spammer, member, honest = [await client(source) for _ in range(3)]
@@ -251,7 +251,7 @@ async def a_stranger_cannot_pass_for_a_known_sender():
     assert not juliet.find("id='try")
 
 
-@short
+@long
 async def first_contacts_are_limited():
     server, remote = await Meerkat("modules.spam.first_contacts_per_hour = 2").start(), await Scripted().start()
     users, wire = [await client(server) for _ in range(3)], await remote.call(server)
@@ -266,7 +266,7 @@ async def first_contacts_are_limited():
     await users[2].expect("allowed")
 
 
-@short
+@long
 async def a_hard_block_holds_for_those_who_know_the_sender():
     settings = "modules.muc.lock_new_rooms = false\nmodules.pubsub.enabled = true"
     server, remote = await Meerkat(settings).start(), await Scripted().start()

@@ -3,7 +3,7 @@ import asyncio
 import ssl
 
 import lab
-from checks import long, short
+from checks import long
 from clients import client
 from servers import Meerkat
 from wire import Scripted, chat, context
@@ -27,7 +27,7 @@ async def a_failed_query_for_direct_tls_does_not_prevent_the_fallback():
     assert unknown.calls == 0
 
 
-@short
+@long
 async def a_partners_self_signed_certificate_is_its_own_ca():
     server, partner, stranger = Meerkat(), Scripted(self_signed=True), Scripted(self_signed=True)
     settings = server.folder / "meerkat.toml"
@@ -56,7 +56,7 @@ async def with_version_1(server, strict, key, tls):
     await (await peer.stream()).expect("<body>answer")
 
 
-@short
+@long
 async def a_version_1_certificate_suffices_for_dialback():
     server, strict = await asyncio.gather(Meerkat('s2s.policy = "dialback"').start(), Meerkat().start())
     for key in (lab.NEW_KEY, "-newkey rsa:2048 -nodes"):

@@ -82,7 +82,7 @@ async def only_listed_pages_and_trusted_proxies_are_believed():
         await ask(socket, alone(chat(server.domain, "forged", f"other@{server.domain}/r")), "<invalid-from")
 
 
-@short
+@long
 async def transports_that_are_off_are_not_linked():
     server = await Meerkat("modules.websocket.enabled = false\nmodules.bosh.enabled = false").start()
     async with http() as session:
@@ -102,7 +102,7 @@ async def upload(session, slot):
     return get
 
 
-@short
+@long
 async def an_account_keeps_its_newest_profile_files():
     server = await Meerkat().start()
     juliet, service = await client(server), f"upload.{server.domain}"
@@ -184,7 +184,7 @@ async def bosh_is_served_by_any_node():
     await by_bosh(await meerkats(3))
 
 
-@short
+@long
 async def a_bosh_session_outlasts_large_cdata_and_a_refused_namespace():
     server = await Meerkat().start()
     friend = await client(server)
@@ -196,7 +196,7 @@ async def a_bosh_session_outlasts_large_cdata_and_a_refused_namespace():
         await friend.expect("last</body>")
 
 
-@short
+@long
 async def a_bosh_request_to_repeat_gets_status_503():
     """strophe.js repeats a request only after a 5xx status, which `Bosh.post` checks."""
     server = await Meerkat().start()
@@ -206,7 +206,7 @@ async def a_bosh_request_to_repeat_gets_status_503():
         assert sorted("type='error'" in answer for answer in answers) == [False, True], answers
 
 
-@short
+@long
 async def a_replaced_bosh_session_is_told_why():
     """The session is replaced between two requests, while its last answer is unconfirmed."""
     server = await Meerkat().start()
@@ -262,7 +262,7 @@ async def read_pipelined_pages(friend, send, receive):
     assert answers == [*(f"q{number}" for number in range(24)), "ping"], answers
 
 
-@short
+@long
 async def pipelined_requests_are_answered_over_websocket():
     server = await Meerkat().start()
     friend = await client(server)
@@ -281,7 +281,7 @@ async def pipelined_requests_are_answered_over_websocket():
         await read_pipelined_pages(friend, send, receive)
 
 
-@short
+@long
 async def pipelined_requests_are_answered_over_bosh():
     server = await Meerkat().start()
     friend, unsent = await client(server), []

@@ -1,12 +1,12 @@
 """Dino: 0045_muc/module.vala and 0353_jingle_message_initiation.vala. A desktop has no push, and catches up from the archive."""
 from apps.peer import find
-from checks import short
+from checks import long
 from checks.replays import family
 
 CALL = "urn:xmpp:jingle-message:0"
 
 
-@short
+@long
 async def a_family_uses_dino():
     _, _, ann, ben, room = await family(legacy=True)
     # The app does nothing about status 201, and submits no form until its user changes a setting.

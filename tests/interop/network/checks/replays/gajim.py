@@ -1,6 +1,6 @@
 """Gajim: common/util/muc.py and common/modules/muc.py. A desktop has no push, and is notified at its next login."""
 from apps.peer import find
-from checks import short
+from checks import long
 from checks.replays import family
 
 GROUP = {"muc#roomconfig_allowinvites": "1", "muc#roomconfig_allowpm": "anyone", "muc#roomconfig_changesubject": "0",
@@ -9,7 +9,7 @@ GROUP = {"muc#roomconfig_allowinvites": "1", "muc#roomconfig_allowpm": "anyone",
          "muc#roomconfig_whois": "anyone", "muc#roomconfig_enablearchiving": "1"}
 
 
-@short
+@long
 async def a_family_uses_gajim():
     _, _, ann, ben, room = await family(legacy=True)
     await ben.log_out()

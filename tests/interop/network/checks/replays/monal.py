@@ -3,7 +3,7 @@ import asyncio
 
 from apps.app import App
 from apps.peer import fields, find
-from checks import short
+from checks import long
 from checks.replays import family
 
 GROUP = {"muc#roomconfig_persistentroom": "1", "muc#roomconfig_membersonly": "1", "muc#roomconfig_whois": "anyone",
@@ -12,7 +12,7 @@ GROUP = {"muc#roomconfig_persistentroom": "1", "muc#roomconfig_membersonly": "1"
          "muc#maxhistoryfetch": "0"}
 
 
-@short
+@long
 async def a_family_uses_monal():
     server, vendor, ann, ben, room = await family("c2s.resume_seconds = 1")
     await ben.enable_push(vendor, {"pushModule": "monalProdiOS"})

@@ -6,7 +6,7 @@ import subprocess
 
 from apps.app import MUC
 from apps.peer import fields, find, submit
-from checks import short
+from checks import long
 from checks.replays import family
 
 GROUP = submit({"FORM_TYPE": f"{MUC}#roomconfig", "muc#roomconfig_roomname": "Family", "muc#roomconfig_membersonly": "1",
@@ -41,7 +41,7 @@ async def is_switched_on(app, room):
     return fields(await app.get(room, REGISTER.format("")))[SWITCH] in (["1"], ["true"])
 
 
-@short
+@long
 async def a_family_uses_siskin():
     server, vendor, ann, ben, room = await family(legacy=True)
     # The app sends its configuration before it joins, and again afterwards if that failed.

@@ -1,7 +1,7 @@
 """Slidge: slixfix/xep_0100/gateway.py, contact/contact.py and core/mixins/attachment.py."""
 from apps.components import COMPONENT, Component
 from apps.peer import find
-from checks import short
+from checks import long
 from checks.replays import family
 
 PRIVILEGES = 'privileges = { roster = "both", message = "outgoing", upload = true }\n'
@@ -13,7 +13,7 @@ class Gateway(Component):
         return await self.expect("*[@id='request']")
 
 
-@short
+@long
 async def a_family_uses_a_gateway():
     server, vendor, ann, _, _ = await family(COMPONENT + PRIVILEGES)
     gateway = await Gateway().connect(server)
