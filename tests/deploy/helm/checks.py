@@ -214,12 +214,13 @@ def reused_values():
 @test
 def old_releases_stop_first():
     """an upgrade from the charts of 0.2 to 0.4 needs stopped nodes, and one with the defaults of 0.2 is refused"""
+    installed = render()
+    nodes = installed["StatefulSet/meerkat"]
     for version, count, values, error in (
             ("0.1.0", 3, "replicaCount=3", "stop all nodes"), ("0.1.0", 1, "autoscaling.enabled=true", "stop all nodes"),
             ("0.1.0", 3, "maintenance=true", ""), ("0.1.0", 3, "replicaCount=0", ""), ("0.1.0", 0, "replicaCount=3", ""),
             ("0.5.0", 3, "replicaCount=3", ""), ("0.5.0", 3, "service.port=null", "replace --reuse-values")):
-        installed = render("--set", f"replicaCount={count}")
-        installed["StatefulSet/meerkat"]["metadata"]["labels"]["app.kubernetes.io/version"] = version
+        nodes["metadata"]["labels"]["app.kubernetes.io/version"], nodes["spec"]["replicas"] = version, count
         found = upgrade_error(installed, values)
         if error not in found or bool(error) != bool(found):
             yield f"from {count} nodes of {version} with {values}: {found or 'accepted'}"
