@@ -9,7 +9,7 @@ PLACES = {"Secret": ("/api/v1", "secrets"), "StatefulSet": ("/apis/apps/v1", "st
 KINDS = {"v1": ["Secret", "Service", "ServiceAccount"], "apps/v1": ["StatefulSet"], "policy/v1": ["PodDisruptionBudget"],
          "autoscaling/v2": ["HorizontalPodAutoscaler"], "rbac.authorization.k8s.io/v1": ["Role", "RoleBinding"]}
 KNOWN = {
-    "/version": {"major": "1", "minor": "38", "gitVersion": "v1.38.0"},
+    "/version": {"major": "1", "minor": "34", "gitVersion": "v1.34.0"},
     "/api": {"kind": "APIVersions", "versions": ["v1"]},
     "/apis": {"kind": "APIGroupList", "groups": [
         {"name": api.split("/")[0], "versions": [{"groupVersion": api, "version": api.split("/")[1]}]}
