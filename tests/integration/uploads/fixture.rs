@@ -7,7 +7,7 @@ use std::sync::Arc;
 use meerkat_base::time::Clock;
 use meerkat_config::{C2sListener, Config, HttpListener, HttpTls, S2sListener, Tables};
 use meerkat_node::{ClusterParts, Node};
-use meerkat_services::uploads::{Slot, SlotRequest};
+use meerkat_services::uploads::{Slot, SlotError, SlotLimits, SlotRequest};
 use meerkat_storage::memory::MemoryStore;
 use meerkat_storage::{AccountNumber, Store, Users, Write, WriteResult};
 use meerkat_telemetry::metrics::Metrics;
@@ -125,11 +125,13 @@ impl Fixture {
             media_type,
             until: None,
         };
-        self.node
-            .uploads
-            .grant(self.owner, "localhost", request)
-            .await
-            .expect("a slot")
+        self.request_slot(request).await.expect("a slot")
+    }
+
+    pub async fn request_slot(&self, request: SlotRequest) -> Result<Slot, SlotError> {
+        let terms = SlotLimits::of(&self.node.config().modules.upload);
+        let uploads = &self.node.uploads;
+        uploads.grant(self.owner, "localhost", request, terms).await
     }
 
     /// Returns the URL of `path` on the port without TLS.

@@ -162,11 +162,7 @@ async fn requests_to_a_dead_or_unresponsive_s3_fail_in_time() {
             (503, Some("10")),
             "{fail}"
         );
-        let refused = fixture
-            .node
-            .uploads
-            .grant(fixture.owner, "localhost", request())
-            .await;
+        let refused = fixture.request_slot(request()).await;
         assert_matches!(
             refused,
             Err(SlotError::Store(StoreError::Unavailable(_))),
@@ -183,12 +179,7 @@ async fn requests_to_a_dead_or_unresponsive_s3_fail_in_time() {
         let started = Instant::now();
         wait_until!(
             Duration::from_mins(1),
-            fixture
-                .node
-                .uploads
-                .grant(fixture.owner, "localhost", request())
-                .await
-                .is_ok(),
+            fixture.request_slot(request()).await.is_ok(),
             "S3 is still unavailable"
         );
         speed::assert_under(back, started.elapsed(), Duration::from_secs(10));

@@ -122,9 +122,7 @@ async fn grant(admin: &Admin, arguments: GetUrl) -> Result<FileUrls, Refusal> {
                 slot_seconds: seconds.min(default_seconds),
                 ..SlotLimits::of(&node.config().modules.upload)
             };
-            uploads
-                .grant_with_limits(owner, user.domain(), request, limits)
-                .await
+            uploads.grant(owner, user.domain(), request, limits).await
         }
         None => {
             uploads

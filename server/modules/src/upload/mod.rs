@@ -101,9 +101,7 @@ impl Upload {
                 .grant_profile(owner, domain, request, terms)
                 .await
         } else {
-            self.uploads
-                .grant_with_limits(owner, domain, request, terms)
-                .await
+            self.uploads.grant(owner, domain, request, terms).await
         };
         let slot = slot.map_err(|error| refusal(&error, router))?;
         let slot = match iq

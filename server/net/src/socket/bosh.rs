@@ -16,8 +16,6 @@ pub struct BoshSocket {
     pub from_client: MemorySocket,
     /// The XML for responses to the client.
     pub to_client: Arc<BoshOutput>,
-    /// Whether the client's HTTP connection uses TLS.
-    pub is_encrypted: bool,
 }
 
 /// The outgoing buffer of a BOSH session. It holds one write, since writers flush before they write

@@ -9,7 +9,6 @@ pub mod websocket;
 
 use std::future::poll_fn;
 use std::io::{self, Read, Write};
-use std::net::SocketAddr;
 use std::sync::Arc;
 use std::task::{Context, Poll};
 use std::time::Duration;
@@ -75,29 +74,9 @@ impl Socket {
         Socket::Tls(stream, Box::new(Mutex::new(connection)))
     }
 
-    /// Whether the transport uses TLS.
-    pub fn is_encrypted(&self) -> bool {
-        match self {
-            Socket::WebSocket(web) => web.inner.is_encrypted(),
-            Socket::Bosh(bosh) => bosh.is_encrypted,
-            other => matches!(other, Socket::Tls(..)),
-        }
-    }
-
     /// Whether the transport is WebSocket or BOSH.
     pub fn is_web(&self) -> bool {
         matches!(self, Socket::WebSocket(_) | Socket::Bosh(_))
-    }
-
-    /// Returns the address of the remote end.
-    pub fn peer(&self) -> io::Result<SocketAddr> {
-        match self {
-            Socket::Plain(stream) | Socket::Tls(stream, _) => stream.peer_addr(),
-            Socket::WebSocket(web) => web.inner.peer(),
-            Socket::Bosh(bosh) => Ok(bosh.from_client.peer()),
-            Socket::Memory(memory) => Ok(memory.peer()),
-            Socket::Closed => Err(closed()),
-        }
     }
 
     /// Waits until the socket is readable. Supports only one waiter at a time.

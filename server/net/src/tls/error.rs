@@ -118,18 +118,6 @@ pub enum AcceptError {
     Refused(rustls::Error),
 }
 
-impl AcceptError {
-    /// Returns a short name for the kind of error, for metrics.
-    pub fn kind(&self) -> &'static str {
-        match self {
-            AcceptError::TimedOut => "timeout",
-            AcceptError::Closed => "closed",
-            AcceptError::Io(_) => "io",
-            AcceptError::Refused(_) => "refused",
-        }
-    }
-}
-
 /// Extracts the rustls error, which arrives wrapped in an I/O error.
 impl From<io::Error> for AcceptError {
     fn from(error: io::Error) -> Self {

@@ -350,11 +350,6 @@ impl Accounts {
         released
     }
 
-    /// Returns the maximum number of cached accounts.
-    pub fn capacity(&self) -> usize {
-        self.shard_capacity.load(Ordering::Relaxed) * SHARDS
-    }
-
     /// Adjusts the capacity, unless it is fixed. Surplus entries are evicted by later insertions.
     pub(crate) fn fit_to(&self, sessions: usize) {
         if self.follows_sessions {
@@ -614,7 +609,8 @@ mod tests {
         for (sessions, capacity) in [(200_000, 500_000), (0, 100_000)] {
             following.fit_to(sessions);
             fixed.fit_to(sessions);
-            assert_eq!((following.capacity(), fixed.capacity()), (capacity, 1_600));
+            let size = |it: &Accounts| it.shard_capacity.load(Ordering::Relaxed) * SHARDS;
+            assert_eq!((size(&following), size(&fixed)), (capacity, 1_600));
         }
     }
 

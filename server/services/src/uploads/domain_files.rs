@@ -29,7 +29,7 @@ impl Uploads {
             ..SlotLimits::of(&self.config.load().modules.upload)
         };
         let owner = router.reserved_account(&domain_owner_jid(domain)).await;
-        self.grant_with_limits(owner.map_err(SlotError::Store)?, domain, request, terms)
+        self.grant(owner.map_err(SlotError::Store)?, domain, request, terms)
             .await
     }
 

@@ -192,20 +192,8 @@ impl Uploads {
         self.public_url.store(Arc::new(public_url));
     }
 
-    /// Grants a slot to an account of `domain`.
+    /// Grants a slot to an account of `domain`, within the limits of `terms`.
     pub async fn grant(
-        &self,
-        owner: AccountNumber,
-        domain: &str,
-        request: SlotRequest,
-    ) -> Result<Slot, SlotError> {
-        let terms = SlotLimits::of(&self.config.load().modules.upload);
-        self.grant_with_limits(owner, domain, request, terms).await
-    }
-
-    /// Grants a slot like [`Uploads::grant`], but under `terms` instead of the limits of
-    /// `modules.upload`.
-    pub async fn grant_with_limits(
         &self,
         owner: AccountNumber,
         domain: &str,

@@ -14,7 +14,7 @@ const KEPT_FILES: usize = 9;
 const COLLECTION: &str = "profile uploads";
 
 impl Uploads {
-    /// Grants a slot for a profile file, like [`Uploads::grant_with_limits`].
+    /// Grants a slot for a profile file, like [`Uploads::grant`].
     pub async fn grant_profile(
         &self,
         owner: AccountNumber,
@@ -28,9 +28,7 @@ impl Uploads {
             expire_after_days: Limit::None,
             ..terms
         };
-        let slot = self
-            .grant_with_limits(owner, domain, request, terms)
-            .await?;
+        let slot = self.grant(owner, domain, request, terms).await?;
         // After an error the client never learns the URL, and the unused slot expires.
         self.add_profile_file(owner, slot.name.as_str())
             .await

@@ -61,11 +61,7 @@ impl Fixture {
             media_type,
             until,
         };
-        let slot = self
-            .uploads
-            .grant(self.owner, "example.com", request)
-            .await
-            .expect("a slot");
+        let slot = self.request_slot(request).await.expect("a slot");
         let path = slot.put.split_once("/upload/").expect("a path").1;
         let (path, query) = path.split_once("?until=").expect("a query");
         let (until, signature) = query.split_once("&signature=").expect("a signature");
@@ -119,6 +115,14 @@ impl Fixture {
             .flatten();
         let count = |path| std::fs::read_dir(path).map_or(0, |entries| entries.count());
         shards.map(|shard| count(shard.path())).sum()
+    }
+
+    async fn request_slot(&self, request: SlotRequest) -> Result<Slot, SlotError> {
+        let terms = SlotLimits::of(&self.live.load().modules.upload);
+        let slot = self
+            .uploads
+            .grant(self.owner, "example.com", request, terms);
+        slot.await
     }
 }
 
@@ -335,16 +339,9 @@ async fn configuration_changes_apply_immediately() {
         media_type: None,
         until: None,
     };
-    let refused = fixture
-        .uploads
-        .grant(fixture.owner, "example.com", request(11))
-        .await;
+    let refused = fixture.request_slot(request(11)).await;
     assert_eq!(refused, Err(SlotError::TooLarge { max_bytes: 10 }));
-    let slot = fixture
-        .uploads
-        .grant(fixture.owner, "example.com", request(10))
-        .await
-        .expect("a slot");
+    let slot = fixture.request_slot(request(10)).await.expect("a slot");
     assert!(
         slot.get.starts_with("https://files.example.com/upload/") && slot.get.ends_with("/a%20b")
     );

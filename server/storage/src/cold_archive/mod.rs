@@ -105,13 +105,6 @@ impl TieredStore {
         self.files()?.cold_usage().await
     }
 
-    /// Returns the location of new files, for display to the operator.
-    pub fn location(&self) -> String {
-        self.backends
-            .first()
-            .map_or_default(|blobs| blobs.location())
-    }
-
     /// Returns the catalogue. `new` has checked that it exists.
     fn files(&self) -> Result<&dyn Catalogue, StoreError> {
         self.store.catalogue().ok_or_else(StoreError::no_catalogue)

@@ -120,7 +120,6 @@ impl BoshSession {
         let socket = Socket::Bosh(Box::new(BoshSocket {
             from_client,
             to_client: to_client.clone(),
-            is_encrypted,
         }));
         let session = BoshSession {
             to_server,
