@@ -66,6 +66,7 @@ def test_online_and_offline_accounts_of_the_domain_get_the_message(server, log_i
                          "recipientCount": 3, "recipientsProcessed": 3, "ownerNode": server.call("server/status")["node"]}
 
 
+@pytest.mark.long
 def test_abort_list_and_delete(server):
     api, own = GraphQL(server), {"domain": OTHER_DOMAIN}
     sender, *_ = (server.account("user", OTHER_DOMAIN) for _ in range(8))
@@ -89,6 +90,7 @@ def test_abort_list_and_delete(server):
     assert api.query("broadcast.getBroadcasts", "id", **own).value == []
 
 
+@pytest.mark.long
 def test_invalid_broadcasts_do_not_start(server):
     api, sender = GraphQL(server), server.account("sender", SUBDOMAIN)
     cases = {

@@ -121,6 +121,7 @@ def test_clients_and_the_api_share_the_read_position(talk):
     assert juliet.get("<inbox xmlns='urn:xmpp:inbox:1'/>").get("all-unread") == "0"
 
 
+@pytest.mark.long
 def test_edits_and_retractions_of_a_client(talk):
     talk.mark(upTo=talk.write("read")["id"])
     message = talk.write("secret one")
@@ -247,6 +248,7 @@ def test_a_room_moves_to_the_first_page_when_a_correction_outlives_its_original(
     assert counts(juliet, limit=1) == [(talk.peer, 1)]
 
 
+@pytest.mark.long
 def test_purged_messages_are_not_unread(server, talk):
     juliet = talk.juliet.account
     for body in ("one", "two", "three"):
@@ -258,6 +260,7 @@ def test_purged_messages_are_not_unread(server, talk):
     assert server.call("inbox/countUnread", user=juliet.jid)["unread"] == talk.entry()["unread"] == len(kept)
 
 
+@pytest.mark.long
 def test_a_room_has_its_name_and_fields(server):
     juliet = server.account("juliet")
     notify(juliet, f"shop@{DOMAIN}")
@@ -288,6 +291,7 @@ def test_the_first_page_of_1000_conversations_arrives_in_time(start_server, requ
     speed.assert_under("the first page", milliseconds / 1_000, 0.1)
 
 
+@pytest.mark.long
 def test_errors(server):
     juliet, shop, bank = server.account("juliet"), f"shop@{DOMAIN}", f"bank@{DOMAIN}"
     assert refusal(server, "inbox/listConversations", user=f"missing@{DOMAIN}")[0] == 404
@@ -319,6 +323,7 @@ def check_stored_room_state(server, log_in):
     assert counts(juliet) == []
 
 
+@pytest.mark.long
 def test_blocks_purges_and_removal_change_a_listed_room(server, log_in):
     check_stored_room_state(server, log_in)
 

@@ -57,6 +57,7 @@ def test_a_host_type_selects_the_domains_with_that_label(start_server, log_in):
     assert server.call("inbox/flushGlobalBin") == 1
 
 
+@pytest.mark.long
 def test_errors(server):
     api = GraphQL(server)
     assert api.mutate("inbox.flushUserBin", user=f"missing@{DOMAIN}").code == "user_does_not_exist"

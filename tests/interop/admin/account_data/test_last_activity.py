@@ -42,6 +42,7 @@ def test_a_logout_is_reported(server, log_in):
     assert (last["status"], last["online"]) == ("Gone", False) and before < last["timestamp"] < from_now(seconds=1)
 
 
+@pytest.mark.long
 def test_errors(server):
     api, juliet = GraphQL(server), server.account("juliet")
     for user in (f"missing@{DOMAIN}", "juliet@unknown.example"):
@@ -87,7 +88,7 @@ def test_old_users_exclude_admins_and_online_and_new_accounts(start_server, log_
 
 @pytest.mark.long
 def test_scans_cover_every_page(start_server):
-    server = start_server({"auth": {"scram_iterations": 4096}})
+    server = start_server()
     jids = sorted(f"{unique('user')}@{SUBDOMAIN}" for _ in range(1001))
     assert server.run_ctl("account", "importUsers", input="".join(f"{jid},pencil\n" for jid in jids)).returncode == 0
     for jid in (jids[0], jids[500], jids[-1]):

@@ -40,6 +40,7 @@ def test_a_slot_takes_one_file(server):
     assert [(file["user"], file["url"]) for file in server.call("upload/list")] == [(DOMAIN, slot["getUrl"])]
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("content_type", ["Test", "text/html\r\nSet-Cookie: a=b"])
 def test_graphql_ignores_an_invalid_content_type(server, content_type):
     """The first is that of admin_get_url_test."""
@@ -55,17 +56,20 @@ def test_graphql_ignores_an_invalid_content_type(server, content_type):
     server.call("account/removeUser", user=juliet.jid)
 
 
+@pytest.mark.long
 def test_graphql_shortens_a_timeout_to_a_week(server: Server) -> None:
     slot = GraphQL(server).mutate("httpUpload.getUrl", "putUrl", **FILE | {"timeout": 30 * 86400}).value
     assert abs(int(parse_qs(urlsplit(slot["putUrl"]).query)["until"][0]) - time.time() - 7 * 86400) < 60
 
 
+@pytest.mark.long
 def test_an_omitted_argument_is_null_in_an_error(server: Server) -> None:
     api, unknown = GraphQL(server), {"domain": "unknown.example"}
     assert api.mutate("httpUpload.getUrl", "putUrl", **FILE | unknown).extensions["contentType"] is None
     assert api.mutate("externalServices.getServices", "host", **unknown).extensions["type"] is None
 
 
+@pytest.mark.long
 def test_slot_errors(server):
     api = GraphQL(server)
     assert api.mutate("httpUpload.getUrl", "headers { name }", contentType="", **FILE).value == {"headers": []}

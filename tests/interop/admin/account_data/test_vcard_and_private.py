@@ -4,6 +4,7 @@ import base64
 import hashlib
 import json
 
+import pytest
 from meerkat_tests.server import DOMAIN
 from support.graphql import GraphQL
 
@@ -101,6 +102,7 @@ def test_private_elements_reach_clients(server, log_in):
     assert published(session, "urn:xmpp:bookmarks:1", juliet).find(".//{*}item").get("id") == "hall@conference.example.com"
 
 
+@pytest.mark.long
 def test_missing_accounts_and_vcards(server):
     api, juliet = GraphQL(server), server.account("juliet")
     assert api.query("vcard.getVcard", "formattedName", user=juliet.jid).code == "vcard_not_found"
@@ -111,6 +113,7 @@ def test_missing_accounts_and_vcards(server):
         assert api.mutate("private.setPrivate", user=user, elementString="<a xmlns='b'/>").code == "not_found"
 
 
+@pytest.mark.long
 def test_bad_input_is_named_and_changes_nothing(server):
     juliet = server.account("juliet")
     server.ctl("vcard", "setVcard", "--user", juliet.jid, "--vcard", json.dumps(NAME))

@@ -80,6 +80,7 @@ def test_messages_arrive_at_the_first_login(own, log_in, domain):
         log_in(recipient).hears("Hello")
 
 
+@pytest.mark.long
 @both_backends
 def test_changes_create_the_accounts(own, domain):
     a, b, c, d, e, f, g, h = users = [new_user(own, domain) for _ in range(8)]
@@ -103,11 +104,13 @@ def test_provisioned_user_has_counts_and_gets_messages(own, log_in, domain):
     log_in(user).hears("Welcome")
 
 
+@pytest.mark.long
 def test_provisioning_needs_a_user_of_an_external_backend(own, server):
     assert refusal(own, "account/provisionUser", user=f"unknown@{HTTP_DOMAIN}")[1] == "notFound"
     assert "registerUser" in refusal(server, "account/provisionUser", user=f"unknown@{DOMAIN}")[2]
 
 
+@pytest.mark.long
 def test_reads_query_the_http_backend(own):
     for command in ("roster/listContacts", "session/listUserSessions", "device/list"):
         assert own.call(command, user=new_user(own, HTTP_DOMAIN).jid) == []
@@ -152,6 +155,7 @@ def test_passwords_cannot_be_set_but_a_ban_closes_the_sessions(own, log_in, doma
     eventually(lambda: own.call("session/listUserSessions", user=user.jid) == [], "the session to end")
 
 
+@pytest.mark.long
 def test_ending_a_subscription_creates_no_jwt_account(own):
     a, b = (new_user(own, JWT_DOMAIN).jid for _ in range(2))
     assert refusal(own, "roster/setMutualSubscription", userA=a, userB=b, action="disconnect")[1] == "notFound"
@@ -161,6 +165,7 @@ def test_ending_a_subscription_creates_no_jwt_account(own):
     assert not exists(own, a)
 
 
+@pytest.mark.long
 @both_backends
 def test_a_new_user_can_be_the_first_of_its_own_contacts(own, domain):
     members = [{"jid": new_user(own, domain).jid} for _ in range(2)]
@@ -168,6 +173,7 @@ def test_a_new_user_can_be_the_first_of_its_own_contacts(own, domain):
     assert [result["code"] for result in results] == [None, None]
 
 
+@pytest.mark.long
 def test_removal_queries_the_http_backend(own):
     jid = new_user(own, HTTP_DOMAIN).jid
     own.call("account/removeUser", user=jid)
@@ -214,6 +220,7 @@ def test_a_ban_survives_the_deletion_of_the_account(own, log_in, domain):
     assert not own.call("account/getBan", user=user.jid)["banned"]
 
 
+@pytest.mark.long
 def test_the_ban_of_an_internal_account_ends_with_it(server):
     user = server.account()
     server.call("account/banUser", user=user.jid, reason="spam", seconds=3600)
@@ -222,6 +229,7 @@ def test_the_ban_of_an_internal_account_ends_with_it(server):
     assert not server.call("account/getBan", user=server.account(user.user, is_exact=True).jid)["banned"]
 
 
+@pytest.mark.long
 def test_a_ban_ends_unless_it_was_replaced(own):
     replaced, deleted, plain = users = [new_user(own, JWT_DOMAIN) for _ in range(3)]
     bans = [own.call("account/banUser", user=user.jid, reason="spam", seconds=1) for user in users]
@@ -231,6 +239,7 @@ def test_a_ban_ends_unless_it_was_replaced(own):
     assert is_banned(replaced) and not is_banned(deleted) and not is_banned(plain)
 
 
+@pytest.mark.long
 def test_bans_of_deleted_accounts_end_with_their_domain(own):
     domain = "former.example"
     own.call("domain/add", domain=domain)

@@ -181,6 +181,7 @@ def test_commands_have_the_limits_of_a_stream(server, send):
         assert reason in str(send(server, jid, child))
 
 
+@pytest.mark.long
 def test_ad_hoc_commands(server, log_in):
     session, jid = log_in(server.administrator), server.account().jid
     for node, fields, reason in [
@@ -198,6 +199,7 @@ def test_client_stream(server, log_in):
     assert error_of(session, "large")[1] == "policy-violation"
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("name", CHILDREN)
 def test_websocket(server, name):
     account, (child, reason) = server.account(), CHILDREN[name]
@@ -219,6 +221,7 @@ def test_server_stream_without_a_login(server):
         receive(connection, b"policy-violation")
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("namespace", ["jabber:component:accept", "jabber:client"])
 @pytest.mark.parametrize("child", [EXPANDING, f"<body><![CDATA[{'&' * 400_000}]]></body>"], ids=["prefixes", "escaping"])
 def test_component(server, component, namespace, child):
@@ -227,6 +230,7 @@ def test_component(server, component, namespace, child):
         component.wait_for("policy-violation")
 
 
+@pytest.mark.long
 def test_site(server):
     assert Visitor(server).post("login", user="juliet", password="x" * 50_000).status == 413
     arguments = {"user": server.account().jid, "reason": "x" * 100_000}
@@ -259,6 +263,7 @@ def test_texts_have_a_limit(server):
     server.call("account/banUser", user=account.jid, reason="x" * 8_192)
 
 
+@pytest.mark.long
 def test_a_client_cannot_set_a_longer_password(server, log_in):
     session = log_in(server.account())
     fields = f"<username>{session.account.user}</username><password>{'x' * 4_093}</password>"
@@ -266,6 +271,7 @@ def test_a_client_cannot_set_a_longer_password(server, log_in):
         session.set(f"<query xmlns='jabber:iq:register'>{fields}</query>", DOMAIN)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("count, reason", [(8, b"expanded variables and fragments"), (1_000, b"expanded fragments")])
 def test_a_fragment_cannot_multiply_a_literal(server, count, reason):
     uses = " ".join(f"a{number}:stanza{{...F}}" for number in range(count))
@@ -274,6 +280,7 @@ def test_a_fragment_cannot_multiply_a_literal(server, count, reason):
     assert response.status == 400 and reason in response.body
 
 
+@pytest.mark.long
 def test_small_json_objects_are_counted(server):
     objects = b"[" + b'{"":0},' * 60_000 + b"0]"
     assert server.post("account/checkUser", objects).status == 413
@@ -282,6 +289,7 @@ def test_small_json_objects_are_counted(server):
     assert anonymous.post("{ __typename }", {"text": '"[]{}' * 100_000}).status == 200
 
 
+@pytest.mark.long
 def test_aliases_cannot_inflate_the_response_to_a_user(server):
     account = server.account()
     server.call("vcard/setVcard", user=account.jid, vcard={"formattedName": "x" * 200_000})
@@ -295,6 +303,7 @@ def test_aliases_cannot_inflate_the_response_to_a_user(server):
     assert read(1).code == "busy"
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("frame", [EMPTY_FRAGMENT, PONG], ids=["fragments", "pongs"])
 def test_frames_without_data_count(server, frame):
     first_fragment = b"\x01\x80" + bytes(4)
@@ -313,5 +322,6 @@ def test_frames_without_data_count(server, frame):
         eventually(is_throttled, "the rate limit")
 
 
+@pytest.mark.long
 def test_padding_of_a_bosh_request_counts(server):
     assert "too much data before authentication" in bosh_answer(server, " " * 100_000)

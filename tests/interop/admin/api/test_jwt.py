@@ -63,6 +63,7 @@ def test_domains_that_required_full_jids_get_no_home_by_themselves(start_server)
     assert [accepts(server, domain, GENERAL) for domain in (DOMAIN, OTHER_DOMAIN)] == [False, True]
 
 
+@pytest.mark.long
 def test_a_bare_name_logs_in_to_the_home_domain_only(start_server):
     server = start_server({"auth": {**JWT, "jwt": {"secret": GENERAL, "require_domain": False}}})
     server.call("domain/add", domain="added.example")

@@ -39,6 +39,7 @@ def test_meerkatctl_needs_no_domain(small, log_in, tmp_path):
     assert exported["data"]["server"]["export"]["index"].endswith(f"/{DOMAIN}.xml")
 
 
+@pytest.mark.long
 def test_audit_log_and_idempotency_keys_see_the_long_form(small):
     juliet = small.account("juliet")
     first = small.post("account/removeUser", {"user": juliet.user}, key="remove")
@@ -54,6 +55,7 @@ def test_shorthand_does_not_bypass_the_rights_check(small):
     assert refusal(small, "account/registerUser", {"username": "admin", "password": "x"}, token)[0] == "forbidden"
 
 
+@pytest.mark.long
 def test_other_words_keep_their_meaning(small):
     juliet = small.account("juliet")
     assert refusal(small, "account/countUsers", {"domain": ""})[0] == "badAddress"
@@ -64,6 +66,7 @@ def test_other_words_keep_their_meaning(small):
     assert refusal(small, "domain/disable", {"domain": "@HOST@"})[0] == "badAddress"
 
 
+@pytest.mark.long
 def test_username_is_not_taken_for_a_domain(small):
     juliet, tybalt = small.account("juliet"), small.account("tybalt")
     for command, arguments in {
@@ -78,11 +81,13 @@ def test_username_is_not_taken_for_a_domain(small):
     assert [contact["jid"] for contact in small.call("roster/listContacts", user=juliet.user)] == [tybalt.user]
 
 
+@pytest.mark.long
 def test_only_dangerous_and_remote_domains_are_required():
     required = {command for command in OPERATIONS if "domain" in arguments_of(command)["required"]}
     assert {command for command in required if not command.startswith(("domain/", "s2s/"))} == {"account/rebindUsers"}
 
 
+@pytest.mark.long
 def test_error_names_the_callers_domains(server):
     choices = f"choose one of {SUBDOMAIN}, "
     assert refusal(server, "account/countUsers", {})[1].startswith(f"missing argument: domain; {choices}")
@@ -102,6 +107,7 @@ def test_tenant_has_its_own_domain_and_learns_of_no_other(server):
         assert code == "notFound" and f"{name}@{OTHER_DOMAIN}" in message
 
 
+@pytest.mark.long
 def test_added_domain_counts_until_it_is_removed(small):
     small.call("domain/add", domain="new.example")
     ambiguous = ("badRequest", f"missing argument: domain; choose one of {DOMAIN}, new.example")
@@ -112,6 +118,7 @@ def test_added_domain_counts_until_it_is_removed(small):
     eventually(lambda: small.post("account/countUsers", {}).status == 200)
 
 
+@pytest.mark.long
 def test_ad_hoc_commands_begin_with_the_common_ones_and_need_no_domain(small, log_in):
     admin = log_in(small.account("admin", is_exact=True))
     listed = admin.get(f"<query xmlns='http://jabber.org/protocol/disco#items' node='{COMMANDS}'/>", DOMAIN)
@@ -133,6 +140,7 @@ def test_ad_hoc_commands_begin_with_the_common_ones_and_need_no_domain(small, lo
     assert small.run_ctl("account", "checkUser", "--user", "old_nurse").returncode == 0
 
 
+@pytest.mark.long
 def test_size_accepts_a_unit(small):
     def slot(size):
         return small.post("httpUpload/getUrl", {"filename": "a.txt", "size": size})

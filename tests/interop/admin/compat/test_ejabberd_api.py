@@ -29,6 +29,7 @@ def test_life_of_an_account(api):
     assert api("check_account", **user) == NO
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("user, host", [("nobody", DOMAIN), ("not valid", DOMAIN), ("a@b", DOMAIN), ("nobody", NOWHERE)])
 def test_account_that_does_not_exist(api, user, host):
     name = {"user": user, "host": host}
@@ -44,11 +45,13 @@ def test_account_that_does_not_exist(api, user, host):
         assert re.fullmatch(MICROSECONDS, api("get_last", **name)[1]["timestamp"])
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("change", [{"user": "not valid"}, {"host": NOWHERE}, {"password": ""}])
 def test_registration_that_fails(api, change):
     assert api("register", **{"user": unique("peer"), "host": DOMAIN, "password": "x"} | change) == error(500, 10001)
 
 
+@pytest.mark.long
 def test_bad_requests(api):
     user = {"user": "nobody", "host": DOMAIN}
     assert api("registered_users", host=NOWHERE) == BAD_REQUEST
@@ -61,6 +64,7 @@ def test_bad_requests(api):
     assert api.send("PUT", "check_account", user) == error(400, 40)
 
 
+@pytest.mark.long
 def test_tolerated_requests(api):
     juliet = api.account()
     assert api.send("GET", f"check_password?user={juliet.user}&host={DOMAIN}&password=secret+of%20{juliet.user}") == YES
@@ -98,6 +102,7 @@ def test_sessions(api, log_in):
     assert abs(logout.timestamp() - datetime.now().timestamp()) < 120
 
 
+@pytest.mark.long
 def test_ban_replaces_the_password(api, log_in):
     juliet = api.account()
     session = log_in(juliet)
@@ -124,6 +129,7 @@ def test_roster(api):
     assert api("get_roster", **named(juliet))[1][0]["jid"] == NOWHERE
 
 
+@pytest.mark.long
 def test_pending_subscription(api, log_in):
     juliet, romeo = api.account(), api.account()
     session = log_in(juliet)
@@ -176,6 +182,7 @@ def test_room_gets_its_options(api, log_in, form):
     assert {key: values[key] for key in expected} == expected
 
 
+@pytest.mark.long
 def test_room_errors(api):
     room = {"name": unique("room"), "service": ROOMS}
     member = {"jid": f"romeo@{NOWHERE}", "affiliation": "member"}

@@ -59,6 +59,7 @@ def rest(server):
     return Rest(server)
 
 
+@pytest.mark.long
 def test_requests(rest):
     """rest_SUITE: the groups auth and parameters; cowboy_rest for 405, 415 and OPTIONS."""
     users = f"users/{DOMAIN}"
@@ -99,6 +100,7 @@ def test_users(server, rest):
     assert jid not in rest.get(users)
 
 
+@pytest.mark.long
 def test_sessions(server, rest, log_in):
     """rest_SUITE: session_can_be_kicked, session_kick_errors."""
     alice, sessions = server.account(), f"sessions/{DOMAIN}"
@@ -135,6 +137,7 @@ def test_contacts(server, rest):
         assert states() == [expected, expected]
 
 
+@pytest.mark.long
 def test_contact_errors(server, rest):
     """rest_SUITE: list_contacts_errors, add_contact_errors, subscription_errors, delete_contact_errors."""
     alice, bob, stranger = server.account().jid, server.account().jid, f"nobody@{NOWHERE}"
@@ -186,6 +189,7 @@ def test_messages(server, rest, log_in):
     assert rest.statuses("POST", "messages", body, *changes) == [400, 400, 400, 400, 204]
 
 
+@pytest.mark.long
 def test_stanzas(server, rest, log_in):
     """rest_SUITE: stanzas_are_sent_and_received, stanza_errors."""
     alice, bob = server.account().jid, server.account()
@@ -323,6 +327,7 @@ def test_domain_is_gone_after_its_deletion(server, rest):
     eventually(lambda: rest.status("GET", path) == 404)
 
 
+@pytest.mark.long
 def test_inbox(server, rest, log_in):
     """inbox_SUITE: rest_api_bin_flush_user, rest_api_bin_flush_user_errors, rest_api_bin_flush_all."""
     bob = server.account()

@@ -32,6 +32,7 @@ def test_accounts_are_found_by_substring_and_status(server, log_in):
         assert server.call("account/listUsers", domain=DOMAIN, filter=text) == []
 
 
+@pytest.mark.long
 def test_rooms_are_searched_counted_and_listed_for_their_member(server, log_in):
     owner, word, service = server.account(), unique("orchard") + "-", f"conference.{DOMAIN}"
     rooms = [f"{unique('hall')}@{service}", f"the-{word}@{service}"]
@@ -47,6 +48,7 @@ def test_rooms_are_searched_counted_and_listed_for_their_member(server, log_in):
     assert own == [(rooms[0], f"An {word.upper()}", "owner"), (group, "Family", "owner")]
 
 
+@pytest.mark.long
 def test_offline_queue_is_read_without_delivery_and_deleted(server):
     romeo, juliet = server.account().jid, server.account().jid
     for body in ("first", "second"):
@@ -76,6 +78,7 @@ def test_audit_log_is_filtered(server):
         assert server.post("audit/list", invalid).status == 400
 
 
+@pytest.mark.long
 def test_invitation_is_replaced_once_and_keeps_its_terms(server):
     def listed():
         return {entry.pop("id"): entry for entry in server.call("invite/list")}

@@ -11,6 +11,8 @@ from meerkat_tests.server import Server
 from support.clusters import running_cluster
 from world import World
 
+pytestmark = pytest.mark.long
+
 # The model expects a room's whole archive as its history.
 SETTINGS = {"modules": {"muc": {"history": 100}}}
 MAX_ATTEMPTS = 5000
@@ -103,13 +105,11 @@ def test_one_node(nodes):
     assert run(nodes, 1, steps.deck(is_cluster=False))["tombstone after resumption"]
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("nodes", ["three-sqlite"], indirect=True)
 def test_three_nodes(nodes):
     assert run(nodes, 1, steps.short_deck())["tombstone after resumption"]
 
 
-@pytest.mark.long
 @pytest.mark.parametrize("seed", seeds(range(2, 5)))
 @pytest.mark.parametrize("nodes", ["one-sqlite", "three-sqlite", "one-postgres", "three-postgres"], indirect=True)
 def test_more_seeds(nodes, seed):

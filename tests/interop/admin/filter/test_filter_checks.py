@@ -56,6 +56,7 @@ def test_an_action_leaves_no_trace_until_it_is_allowed(site, prepare):
     assert action.is_stored()
 
 
+@pytest.mark.long
 def test_only_messages_are_replaced(site):
     site.service.default = {"action": "replace", "body": "polite"}
     assert site.send_remotely("message", site.romeo.account.jid, "<body>rude</body>", "chat") is None
@@ -63,6 +64,7 @@ def test_only_messages_are_replaced(site):
     assert visit(site, site.romeo, site.room())[0] == "forbidden"
 
 
+@pytest.mark.long
 def test_the_servers_own_rules_still_apply(site):
     assert site.send_remotely("presence", f"{site.room(set=['membersonly=true'])}/Tybalt", JOIN)[0] == "registration-required"
     assert site.register(site.romeo.account.user)[0] == "conflict"
@@ -82,6 +84,7 @@ def test_creating_a_room_does_not_bypass_the_other_checks(site):
     assert room not in site.rooms(MUC_SERVICE) and site.rooms(LIGHT_SERVICE) == before
 
 
+@pytest.mark.long
 def test_a_room_keeps_working_during_a_check_and_is_not_recreated_unchecked(site, log_in):
     room, juliet = site.room(), log_in(site.server.account("juliet"))
     site.romeo.join(room, "Romeo")
@@ -96,6 +99,7 @@ def test_a_room_keeps_working_during_a_check_and_is_not_recreated_unchecked(site
     assert room not in site.rooms(MUC_SERVICE)
 
 
+@pytest.mark.long
 def test_a_rooms_content_needs_the_check_except_for_occupants(site, log_in):
     room, juliet = site.room(), log_in(site.server.account("juliet"))
     site.romeo.join(room, "Romeo")
@@ -108,6 +112,7 @@ def test_a_rooms_content_needs_the_check_except_for_occupants(site, log_in):
     assert site.send("presence", f"{room}/Romeo", JOIN) is None
 
 
+@pytest.mark.long
 def test_direct_invitations_and_grants_of_membership_are_invitations(site):
     closed, juliet = site.room(set=["membersonly=true"]), site.server.account("juliet").jid
     grant = f"<query xmlns='{MUC}#admin'><item affiliation='member' jid='{juliet}'/></query>"
@@ -121,6 +126,7 @@ def test_direct_invitations_and_grants_of_membership_are_invitations(site):
     assert [request.json["members"] for request in site.service.requests] == [[juliet]] * 4
 
 
+@pytest.mark.long
 def test_present_members_are_promoted_and_removed_unchecked(site):
     juliet, nurse = site.server.account("juliet"), site.server.account("nurse")
     room = light_room(site.server, site.romeo.account, juliet, nurse)
@@ -129,6 +135,7 @@ def test_present_members_are_promoted_and_removed_unchecked(site):
     assert site.service.requests == []
 
 
+@pytest.mark.long
 def test_a_component_is_checked(site):
     site.service.default = REJECT
     assert site.send_remotely("presence", f"{site.room()}/Tybalt", JOIN) == FORBIDDEN
@@ -137,6 +144,7 @@ def test_a_component_is_checked(site):
     assert site.send_remotely("message", site.room(), "<subject>Feud</subject>", "groupchat") == VIOLATION
 
 
+@pytest.mark.long
 def test_preapproved_and_invited_subscriptions_are_checked_in_each_direction(site, log_in):
     romeo, juliet = site.romeo.account.jid, log_in(site.server.account("juliet"))
     preauth = f"<preauth xmlns='urn:xmpp:pars:0' token='{site.invitation()}'/>"
@@ -150,6 +158,7 @@ def test_preapproved_and_invited_subscriptions_are_checked_in_each_direction(sit
     assert [subscription_of(site, user, romeo) for user in (juliet.account.jid, f"{name}@{DOMAIN}")] == ["to", "to"]
 
 
+@pytest.mark.long
 def test_the_user_api_is_checked_and_admin_commands_are_not(site):
     server, romeo, juliet = site.server, site.romeo.account, site.server.account("juliet")
     site.service.default = REJECT
@@ -183,6 +192,7 @@ def test_a_cached_decision_applies_to_one_account_room_and_password(site, log_in
     assert visit(site, log_in(site.server.account(account.user, is_exact=True)), room, "sesame") == FORBIDDEN
 
 
+@pytest.mark.long
 def test_a_rejection_is_cached_until_it_expires(site):
     brief, lasting = site.room(), site.room()
     site.service.default = [REJECT | {"cache_seconds": 60}, REJECT | {"cache_seconds": 0.2}, ALLOW]
@@ -227,6 +237,7 @@ def test_a_rejected_member_reads_nothing_of_a_room(site, log_in, create):
     push.sees(lambda stanza: "urn:xmpp:push:0" in str(stanza), "a notification")
 
 
+@pytest.mark.long
 def test_a_rejected_user_discovers_neither_the_subject_nor_the_nicks(site, log_in):
     def discover(session):
         results = (session.get(f"<query xmlns='{DISCO}#{kind}'/>", room) for kind in ("info", "items"))
@@ -240,6 +251,7 @@ def test_a_rejected_user_discovers_neither_the_subject_nor_the_nicks(site, log_i
     assert "Masks" in discover(site.romeo) and "Pilgrim" in discover(site.romeo)
 
 
+@pytest.mark.long
 def test_a_rejected_user_is_not_added_to_a_muc_light_room(site):
     room, juliet = site.room(light_room), site.server.account("juliet").jid
     site.service.responses["room_join"] = REJECT

@@ -131,6 +131,7 @@ def test_room_messages_private_messages_and_subjects_are_filtered(service, romeo
     assert service.requests[-1].json["subject"] == "impolite"
 
 
+@pytest.mark.long
 def test_the_texts_of_rooms_are_filtered_like_subjects(server, service, romeo, juliet):
     def light(kind, children):
         return f"<query xmlns='{LIGHT}#{kind}'>{children}</query>"
@@ -171,6 +172,7 @@ def test_the_texts_of_rooms_are_filtered_like_subjects(server, service, romeo, j
     assert not [stanza for stanza in juliet.stanzas if "vile" in str(stanza) or "foul" in str(stanza)]
 
 
+@pytest.mark.long
 def test_embedded_texts_are_filtered_like_bodies(service, romeo, juliet):
     def field(var):
         return f"<x xmlns='jabber:x:data' type='submit'><field var='{var}'><value>TEXT</value></field></x>"
@@ -214,6 +216,7 @@ def test_embedded_texts_are_filtered_like_bodies(service, romeo, juliet):
     assert len(service.embedded) == asked
 
 
+@pytest.mark.long
 def test_presence_arrives_without_a_status_that_has_not_passed(service, romeo, juliet):
     service.responses["undecided status"] = 422
     for status, shown in [(FORBIDDEN, ""), ("undecided status", ""), (RUDE, CLEANED), ("in love", "in love")]:
@@ -224,6 +227,7 @@ def test_presence_arrives_without_a_status_that_has_not_passed(service, romeo, j
         assert [presence.xml.findtext(f"{{jabber:client}}{name}") for name in ("show", "status")] == ["dnd", shown]
 
 
+@pytest.mark.long
 def test_a_nick_is_filtered_once_at_a_join_or_a_change(service, romeo, juliet):
     def present(nick, children=""):
         id = unique("nick")
@@ -259,6 +263,7 @@ def test_corrections_are_filtered(romeo, juliet):
     assert juliet.bodies() == ["harmless", CLEANED]
 
 
+@pytest.mark.long
 def test_the_service_sees_every_version_of_the_text(service, romeo, juliet):
     link = "https://files.example/a.png"
     for children, body in [
@@ -301,6 +306,7 @@ def test_an_unusable_replacement_rejects_the_message(service, romeo, juliet):
         assert error_of(romeo, romeo.say(juliet.account.jid, body))[1] == "policy-violation"
 
 
+@pytest.mark.long
 def test_messages_without_text_and_messages_of_the_api_are_not_filtered(server, service, romeo, juliet):
     requests = len(service.requests)
     received(juliet, send(romeo, juliet.account.jid, "<composing xmlns='http://jabber.org/protocol/chatstates'/>"))

@@ -47,11 +47,13 @@ def test_an_account_is_registered_checked_and_removed(api):
         assert api.query("account.checkUser", "exist", user=user).value == {"exist": False}
 
 
+@pytest.mark.long
 def test_registration_without_a_name_generates_one(api):
     jid = api.mutate("account.registerUser", "jid", domain=DOMAIN, username=None, password="x").value["jid"]
     assert jid.endswith(f"@{DOMAIN}") and api.query("account.checkUser", "exist", user=jid).value["exist"]
 
 
+@pytest.mark.long
 def test_registration_fails(api):
     def register(**changes):
         return api.mutate("account.registerUser", "jid", **{"domain": DOMAIN, "username": "nobody", "password": "x", **changes})
@@ -63,6 +65,7 @@ def test_registration_fails(api):
         assert result.rejection == (400, "input_coercion") and reason in result.errors[0]["message"]
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("user", [NOBODY, FOREIGNER])
 def test_a_missing_account_has_a_code_for_each_operation(api, user):
     for result, code in [
@@ -81,6 +84,7 @@ def test_accounts_are_listed_in_pages(api, crowd):
         assert api.query("account.listUsers", domain=domain, **page).value == expected
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("operation, fields", [
     ("account.listUsers", ""), ("account.countUsers", ""), ("blocklist.userCount", ""), ("blocklist.listBlockedUsers", "jid"),
 ])
@@ -101,6 +105,7 @@ def test_a_ban_lasts_until_the_password_is_changed(server, api, log_in):
     log_in(juliet)
 
 
+@pytest.mark.long
 def test_a_ban_with_a_long_reason_closes_the_sessions(server, api, log_in):
     juliet = server.account()
     log_in(juliet)
@@ -108,12 +113,14 @@ def test_a_ban_with_a_long_reason_closes_the_sessions(server, api, log_in):
     eventually(lambda: not has_session(server, juliet), "the session to end")
 
 
+@pytest.mark.long
 def test_an_offline_user_can_be_banned(server, api):
     juliet = server.account()
     assert api.mutate("account.banUser", "jid", user=juliet.jid, reason="spam").value == {"jid": juliet.jid}
     assert not is_password(api, juliet, juliet.password)
 
 
+@pytest.mark.long
 def test_blocked_accounts_are_listed_with_their_reason(server, api, crowd):
     a, b, c = (account.jid for account in crowd)
     domain = crowd[0].domain
@@ -139,6 +146,7 @@ def test_blocking_closes_sessions_and_keeps_the_password(server, api, log_in):
     log_in(juliet)
 
 
+@pytest.mark.long
 def test_blocking_fails(api):
     assert api.mutate("blocklist.addUser", user=NOBODY).extensions == {"code": "user_not_found", "user": NOBODY}
     assert api.mutate("blocklist.addUser", user=NOBODY, reason="").rejection == (400, "input_coercion")

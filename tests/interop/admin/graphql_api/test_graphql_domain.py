@@ -53,6 +53,7 @@ def test_a_domain_keeps_its_host_type(api, added):
     assert {host_type, DOMAIN} <= {entry["name"] for entry in api.query("server.hostTypes", "name").value}
 
 
+@pytest.mark.long
 def test_removal_needs_the_host_type_and_completes(server, api, added):
     juliet = server.account(domain=added["domain"])
     wrong = {**added, "hostType": "other"}
@@ -65,6 +66,7 @@ def test_removal_needs_the_host_type_and_completes(server, api, added):
     eventually(lambda: api.query("domain.domainDetails", "status", domain=added["domain"]).data is None, "the removal")
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("domain, code", [(DOMAIN, "static"), ("unknown.example", "not_found")])
 def test_only_an_added_domain_is_changed(api, domain, code):
     for operation in ("enableDomain", "disableDomain"):
@@ -118,6 +120,7 @@ def test_a_password_ends_at_once(server, api, added):
     assert api.mutate("domain.deleteDomainPassword", domain=domain).extensions == {"code": "not_found", "domain": domain}
 
 
+@pytest.mark.long
 def test_a_password_is_removed_with_its_domain(server, api, added):
     arguments = {"domain": added["domain"], "password": PASSWORD}
     assert api.mutate("domain.setDomainPassword", **arguments).value
@@ -137,6 +140,7 @@ def test_the_domain_listener_accepts_no_global_credentials(server):
         assert auth_type(GraphQL(server, headers, "graphql-domain")) == expected
 
 
+@pytest.mark.long
 def test_mongooseimctl_scripts_work(server, added):
     printed = json.loads(server.ctl("--json", "domain", "domainsByHostType", "--hostType", added["hostType"]))
     assert printed == {"data": {"domain": {"domainsByHostType": [added["domain"]]}}}

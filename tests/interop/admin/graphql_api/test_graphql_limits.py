@@ -41,11 +41,13 @@ def test_a_limit_is_named(server, reason):
     assert_refused(GraphQL(server).post(TOO_COMPLEX[reason]), reason)
 
 
+@pytest.mark.long
 def test_a_hundred_operations_run(server):
     response = GraphQL(server).post(f"{{ account {{ {repeated(COUNT, 100)} }} }}")
     assert len(response.json["data"]["account"]) == 100 and "errors" not in response.json
 
 
+@pytest.mark.long
 def test_operations_are_counted_after_fragments_are_expanded(server):
     name, api = unique("wide"), GraphQL(server)
     register = f'r#: registerUser(domain: "{DOMAIN}", username: "{name}", password: "x") {{ jid }}'
@@ -54,6 +56,7 @@ def test_operations_are_counted_after_fragments_are_expanded(server):
     assert not api.query("account.checkUser", "exist", user=f"{name}@{DOMAIN}").value["exist"]
 
 
+@pytest.mark.long
 def test_exponential_fragments_end_quickly(server):
     api = GraphQL(server, {})
     nested = doubling_fragments("__Type", "a: ofType { # } b: ofType { # }", "name", 40)
@@ -62,11 +65,13 @@ def test_exponential_fragments_end_quickly(server):
     assert api.post(f"{{ ...F0 }} {flat}").json == {"data": {"__typename": "AdminQuery"}}
 
 
+@pytest.mark.long
 def test_a_long_chain_of_fragments_is_refused(server):
     chain = doubling_fragments("AdminQuery", "#", "__typename", 800)
     assert_refused(GraphQL(server).post(f"{{ ...F0 }} {chain}"))
 
 
+@pytest.mark.long
 def test_deep_values_are_refused(server):
     api = GraphQL(server)
     assert_refused(api.post("{ mnesia { systemInfo(keys: " + "[" * 5_000 + "]" * 5_000 + ") { __typename } } }"))
@@ -74,6 +79,7 @@ def test_deep_values_are_refused(server):
     assert api.mutate("stanza.sendStanza", "id", stanza="<a>" * 20_000 + "</a>" * 20_000).rejection == (400, "input_coercion")
 
 
+@pytest.mark.long
 def test_a_variable_cannot_be_multiplied(server):
     query = "query($k: String!) { mnesia { systemInfo(keys: [" + "$k," * 1_000 + "]) { __typename } } }"
     assert_refused(GraphQL(server).post(query, {"k": "k" * 200_000}), "expanded variables")
@@ -85,6 +91,7 @@ def test_a_large_document_needs_credentials(server):
     assert GraphQL(server).post(query).status == 200
 
 
+@pytest.mark.long
 def test_an_oversized_body_is_refused_before_it_is_sent(server):
     api = GraphQL(server)
     connection = http.client.HTTPConnection("127.0.0.1", api.port, timeout=30)

@@ -37,6 +37,7 @@ def test_events_are_numbered_and_end_with_the_connection_in_time(server):
     speed.assert_under("ending the session", time.monotonic() - closed, 4)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("method, parameters, credentials, status, code", [
     ("GET", "", BACKEND, 400, "no_query_supplied"),
     ("GET", "=invalid", BACKEND, 400, "invalid_query_parameters"),
@@ -53,6 +54,7 @@ def test_a_bad_request_opens_no_stream(server, method, parameters, credentials, 
     assert (response.status, response.json["errors"][0]["extensions"]["code"]) == (status, code)
 
 
+@pytest.mark.long
 def test_a_failed_subscription_is_an_ordinary_response(server):
     with GraphQL(server).subscribe(MESSAGES, "stanza", caller=f"nobody@{DOMAIN}") as events:
         assert events.failure.code == "unknown_user"
@@ -86,6 +88,7 @@ def test_a_server_with_a_stream_stops_in_time(start_server):
         speed.assert_under("the stop", time.monotonic() - ended, 5)
 
 
+@pytest.mark.long
 def test_the_number_of_streams_is_limited(server):
     api, juliet = GraphQL(server), server.account()
 

@@ -67,6 +67,7 @@ def test_add_and_delete_contacts(server, api):
     assert roster(api, juliet) == []
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(("user", "when_adding", "when_reading"), [
     (MISSING, "user_not_exist", "contact_not_found"),
     (FOREIGN, "unknown_domain", "unknown_domain"),
@@ -132,6 +133,7 @@ def test_mutual_subscription(server, api, log_in):
     assert again.code == "contact_not_found"
 
 
+@pytest.mark.long
 def test_subscribe_to_all(server, api):
     juliet, romeo, nurse = (server.account(name) for name in ("juliet", "romeo", "nurse"))
     mutual = {"subscription": "BOTH", "ask": "NONE"}
@@ -142,6 +144,7 @@ def test_subscribe_to_all(server, api):
     assert roster(api, romeo) == roster(api, nurse) == [{**contact(juliet), **mutual}]
 
 
+@pytest.mark.long
 def test_subscribe_all_to_all(server, admin):
     accounts = [server.account(name) for name in ("juliet", "nurse", "romeo")]
     result = admin.mutate("roster.subscribeAllToAll", contacts=[contact(accounts[0]), contact(accounts[1]), contact(FOREIGN)])
@@ -176,6 +179,7 @@ def test_domain_admin_is_refused_outside_its_domain(domain_admin):
     assert {result.rejection for result in results} == {(401, "no_permissions")}
 
 
+@pytest.mark.long
 def test_a_list_of_contacts_may_have_full_jids(server, api):
     juliet, romeo = server.account("juliet"), server.account("romeo")
     assert api.mutate("roster.addContacts", user=juliet.jid, contacts=[contact(f"{romeo.jid}/desk")]).value
@@ -184,6 +188,7 @@ def test_a_list_of_contacts_may_have_full_jids(server, api):
     assert roster(api, juliet) == []
 
 
+@pytest.mark.long
 def test_a_pending_request_can_be_deleted(server, api):
     juliet, romeo = server.account("juliet"), server.account("romeo")
     for operation, arguments in [

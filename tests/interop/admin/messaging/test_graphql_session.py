@@ -38,6 +38,7 @@ def test_sessions_of_a_user(server, api, log_in):
     assert api.query("session.listUserSessions", "user", user=juliet.jid).value == []
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("operation", ["session.kickUser", "session.kickUserSession", "account.banUser"])
 def test_kicked_client_gets_conflict(server, admin, log_in, operation):
     """From handle_cast/3 in src/c2s/mongoose_c2s.erl."""
@@ -49,6 +50,7 @@ def test_kicked_client_gets_conflict(server, admin, log_in, operation):
     assert errors == [("conflict", "Logged out")]
 
 
+@pytest.mark.long
 def test_missing_user(api):
     assert api.query("session.listUserSessions", "user", user=MISSING).extensions == {"code": "user_not_found", "user": MISSING}
     assert api.query("session.countUserResources", user=MISSING).extensions == {"code": "user_not_found", "jid": MISSING}
@@ -59,6 +61,7 @@ def test_missing_user(api):
     assert api.mutate("session.setPresence", "jid", user=MISSING, type=AVAILABLE).code == "empty_resource"
 
 
+@pytest.mark.long
 def test_missing_domain(admin):
     expected = {"code": "domain_not_found", "domain": "missing"}
     assert admin.query("session.listSessions", "user", domain="missing").extensions == expected
@@ -99,6 +102,7 @@ def test_sessions_of_the_server_and_their_status(start_server, log_in):
     assert with_status("dnd") == with_status("available") == []
 
 
+@pytest.mark.long
 def test_set_presence(server, api, log_in):
     account = server.account("juliet")
     juliet, other = log_in(account), log_in(account, "phone")

@@ -36,6 +36,7 @@ def test_send_message_headline_and_stanza(server, api, log_in):
     assert error_of(juliet, bounced)[1] == "service-unavailable"
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("user", [MISSING, "missing@oopsie"])
 def test_unknown_user(admin, user):
     for operation in ("sendMessage", "sendMessageHeadLine"):
@@ -48,6 +49,7 @@ def test_unknown_user(admin, user):
         assert stream.failure.extensions == {"code": "unknown_user", "caller": user}
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(("attributes", "code"), [
     (f"to='{MISSING}'", "no_sender"),
     (f"from='{DOMAIN}'", "no_recipient"),
@@ -58,6 +60,7 @@ def test_stanza_with_a_bad_address(admin, attributes, code):
     assert admin.mutate("stanza.sendStanza", "id", stanza=f"<message {attributes}/>").code == code
 
 
+@pytest.mark.long
 def test_unparsable_arguments(admin):
     assert admin.mutate("stanza.sendStanza", "id", stanza="<test").status == 400
     assert admin.mutate("stanza.sendMessage", "id", from_=MISSING, to="test@", body="Hi!").status == 400
@@ -105,6 +108,7 @@ def test_subscribe_for_messages(server, api, log_in):
     eventually(lambda: not observers(server, romeo.jid), "the subscription to end")
 
 
+@pytest.mark.long
 def test_subscribe_for_traffic_is_not_supported(admin):
     with admin.subscribe("stanza.subscribeForTraffic", "stanza") as stream:
         assert stream.failure.code == "not_supported"
@@ -123,12 +127,14 @@ def test_domain_admin_is_refused_outside_its_domain(domain_admin):
     assert {result.rejection for result in results} == {(401, "no_permissions")}
 
 
+@pytest.mark.long
 def test_presence_gets_an_id(server, admin):
     """mongoose_stanza_api:ensure_id/1"""
     jid = server.account().jid
     assert admin.mutate("stanza.sendStanza", "id", stanza=f"<presence from='{jid}/a' to='{DOMAIN}'/>").value["id"]
 
 
+@pytest.mark.long
 def test_a_stanza_may_have_an_xml_declaration(server, api, log_in):
     juliet = log_in(server.account("juliet"))
     message = ET.Element("message", {"from": server.account("romeo").jid, "to": juliet.jid})

@@ -60,6 +60,7 @@ def test_every_kind_of_message_is_delivered_once(server, log_in):
     assert archive(juliet, light) == 2 * ["To the group", "From the group"]
 
 
+@pytest.mark.long
 def test_concurrent_retries_store_one_message(server):
     sender, recipient, prefix = server.account(), server.account(), unique("key")
 
@@ -71,6 +72,7 @@ def test_concurrent_retries_store_one_message(server):
     assert sorted(archived(server, recipient)) == [str(number) for number in range(10)]
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("bounce", [False, True])
 def test_retry_succeeds_after_the_recipient_has_blocked_the_sender(server, log_in, bounce):
     sender, juliet = server.account(), log_in(server.account())
@@ -94,6 +96,7 @@ def test_key_belongs_to_one_request_of_one_caller(server):
     assert other.json["id"] != first and archived(server, recipient) == ["Hello", "Hello"]
 
 
+@pytest.mark.long
 def test_failed_request_does_not_use_its_key(server):
     sender, name = server.account(), unique("late")
     requests = [("stanza/sendMessage", {"from": sender.jid, "to": f"{name}@{DOMAIN}", "body": "Hello"}),
@@ -103,12 +106,14 @@ def test_failed_request_does_not_use_its_key(server):
     assert [server.post(*request, key=name + request[0]).status for request in requests] == [200, 200]
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("key", ["", "k" * 256])
 def test_key_has_a_limited_length(server, key):
     refused = server.post("account/registerUser", {"domain": DOMAIN, "password": "unused"}, key=key)
     assert refused.status == 400 and "1 to 255 bytes" in refused.json["message"]
 
 
+@pytest.mark.long
 def test_another_password_is_another_request(server):
     arguments, key = {"domain": DOMAIN, "username": unique("user")}, unique("key")
     responses = [server.post("account/registerUser", {**arguments, "password": word}, key=key) for word in ("a", "a", "b")]
@@ -133,6 +138,7 @@ def test_secrets_are_neither_stored_nor_repeated(server):
         assert first[secret][-16:] not in stored + json.dumps(results[1])
 
 
+@pytest.mark.long
 def test_other_front_ends_accept_keys(server):
     sender, recipient = server.account(), server.account()
 

@@ -94,6 +94,7 @@ def test_attachments_mentions_and_data(server, backend, log_in, kind):
         assert server.call("message/get", archive=chat.archive, id=sent["id"])["stanzaId"] == sent["stanzaId"]
 
 
+@pytest.mark.long
 @KINDS
 def test_replies_and_reactions_use_the_id_that_clients_know(server, backend, log_in, kind):
     chat = Chat(server, log_in, kind)
@@ -124,6 +125,7 @@ def test_replies_and_reactions_use_the_id_that_clients_know(server, backend, log
         assert chat.shown(notice)["reply"]["id"] == answer["stanzaId"] and notice["stanzaId"]
 
 
+@pytest.mark.long
 def test_events_describe_what_apps_send(server, backend, log_in):
     chat = Chat(server, log_in, "chat")
     url, reply = INVOICE["url"], "<reply xmlns='urn:xmpp:reply:0' id='first'/>"
@@ -152,6 +154,7 @@ def test_events_describe_what_apps_send(server, backend, log_in):
         assert parts(backend, chat.from_juliet(children).xml.get("id")) == expected, children
 
 
+@pytest.mark.long
 def test_invalid_content_is_refused_with_its_cause(server):
     sender, recipient = server.account(), server.account()
     address = {"from": sender.jid, "to": recipient.jid}
@@ -208,6 +211,7 @@ def test_user_has_the_rights_of_a_client(server, log_in, kind):
     assert stranger.mutate("message.send", "id", **chat.sender, to=chat.to, body="Forged").code == "not_allowed"
 
 
+@pytest.mark.long
 @KINDS
 def test_retry_is_marked_and_has_the_stanza_id(server, log_in, kind):
     chat = Chat(server, log_in, kind)
@@ -224,6 +228,7 @@ def test_retry_is_marked_and_has_the_stanza_id(server, log_in, kind):
     assert server.post("stanza/sendMessage", chat.sender | {"to": chat.to, "body": "New"}, key=key).json["reason"] == "keyReused"
 
 
+@pytest.mark.long
 def test_blocks_and_boundaries_have_a_reason(server, start_server, log_in):
     def reason(on, sender, recipient, token=None):
         error = on.post("stanza/sendMessage", {"from": sender.jid, "to": recipient.jid, "body": "Hi"}, token).json
@@ -243,6 +248,7 @@ def test_blocks_and_boundaries_have_a_reason(server, start_server, log_in):
     assert isolated.post("muc_light/sendMessageToRoom", to_room, token).json["reason"] == "outOfReach"
 
 
+@pytest.mark.long
 def test_empty_list_is_not_called_missing(server):
     refused = refusal(server, "muc_light/addMembers", room=light_room(server, server.account()), users=[])
     assert refused == (400, "badRequest", "the argument users must not be empty")

@@ -116,6 +116,7 @@ def test_pages_of_any_size_agree_although_senders_reuse_ids(server, is_room, see
             assert seen == expected, limit
 
 
+@pytest.mark.long
 def test_a_correction_without_an_original_is_one_message(server):
     sender, reader = server.account().jid, server.account().jid
     post(server, sender, reader, f"<body>First</body><replace xmlns='{CORRECT}' id='expired'/>", "a")
@@ -125,6 +126,7 @@ def test_a_correction_without_an_original_is_one_message(server):
         assert [(one["id"], one["body"]) for one in run] == [("expired", "Second"), ("b", "Between")]
 
 
+@pytest.mark.long
 def test_a_stanza_id_never_changes_a_later_message_with_the_same_id(server):
     sender, reader = server.account().jid, server.account().jid
     for author, to, id, text in ((sender, reader, 1, "Old"), (sender, reader, 2, "Mine"), (sender, reader, 1, "New"),
@@ -138,6 +140,7 @@ def test_a_stanza_id_never_changes_a_later_message_with_the_same_id(server):
     assert [one["body"] for one in messages(server, view)] == [None, "Mine", "New", "Yours"]
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("is_room", [False, True])
 def test_a_removed_reaction_leaves_no_message_and_no_earlier_reaction(server, is_room):
     author, critic = server.account(), server.account()
@@ -177,6 +180,7 @@ def test_search_matches_only_the_current_text(start_server, server):
     assert "between 1 and 32 words" in refusal(server, "message/list", **view, search="' % \"")[2]
 
 
+@pytest.mark.long
 def test_bad_arguments_get_clear_errors(server):
     own, other = server.account().jid, server.account().jid
     post(server, own, other, "<body>Hello</body>", "1")

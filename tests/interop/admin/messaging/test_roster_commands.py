@@ -5,6 +5,8 @@ import pytest
 from meerkat_tests.server import DOMAIN
 from support.rooms import refusal
 
+pytestmark = pytest.mark.long
+
 
 def test_mongooseimctl_syntax_and_exit_codes(server):
     juliet, romeo = server.account("juliet").jid, server.account("romeo").jid
@@ -27,7 +29,6 @@ def test_oversized_list_changes_nothing(server):
     assert server.call("roster/listContacts", user=juliet) == []
 
 
-@pytest.mark.long
 def test_full_roster_and_block_list_are_reported(start_server, log_in):
     server = start_server({"limits": {"roster_items": 1}})
     juliet, romeo, nurse, paris = (server.account(name) for name in ("juliet", "romeo", "nurse", "paris"))

@@ -53,6 +53,7 @@ def test_iq_to_the_server_the_own_account_and_a_service(server):
     assert info.find(".//*[@category='conference']") is not None
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("payload", [
     "<enable xmlns='urn:xmpp:carbons:2'/>", "<query xmlns='urn:xmpp:mam:2'/>", "<unknown xmlns='urn:example'/>",
 ])
@@ -87,6 +88,7 @@ def test_both_senders_of_a_stanza_must_be_in_the_callers_domain(server):
     assert [status(f"from='{juliet}'", OTHER_DOMAIN), status(f"from='{OTHER_DOMAIN}'", juliet)] == [403, 403]
 
 
+@pytest.mark.long
 def test_account_cache_follows_registration_and_removal(server):
     name = unique("late")
     notice = message(DOMAIN, f"{name}@{DOMAIN}", "Hi")

@@ -78,6 +78,7 @@ def test_clients_see_an_edit_and_a_removal(server, romeo, juliet, kind):
     assert "was removed" in refusal(server, "message/edit", archive=where, id=id, body="Back")[2]
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("kind", ["muc", "muc_light"])
 def test_system_message_comes_from_the_room_even_if_it_is_frozen(server, romeo, juliet, kind):
     room = room_of_kind(kind, server, juliet, romeo)
@@ -91,6 +92,7 @@ def test_system_message_comes_from_the_room_even_if_it_is_frozen(server, romeo, 
     assert archive(romeo, room) == []
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("kind", ["muc", "muc_light"])
 def test_author_cannot_correct_a_removed_room_message(server, romeo, juliet, kind):
     room = room_of_kind(kind, server, juliet, romeo)
@@ -104,6 +106,7 @@ def test_author_cannot_correct_a_removed_room_message(server, romeo, juliet, kin
     assert archive(juliet, room) == ["Insult", "Again"]
 
 
+@pytest.mark.long
 def test_history_has_no_message_that_a_moderator_could_not_name(server, romeo, juliet):
     room = muc_room(server, juliet.account)
     juliet.join(room, "Owner")
@@ -124,6 +127,7 @@ def test_only_the_operator_chooses_an_author_and_only_the_owner_moderates(server
     assert retraction(romeo, id).sender == room
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("is_deleted", [False, True])
 def test_removal_reaches_a_user_who_has_blocked_the_author(server, romeo, juliet, is_deleted):
     id = send(romeo, juliet.account.jid, "<body>Spam</body>")
@@ -138,6 +142,7 @@ def test_removal_reaches_a_user_who_has_blocked_the_author(server, romeo, juliet
     assert len(server.call("stanza/getLastMessages", caller=romeo.account.jid)["stanzas"]) == (0 if is_deleted else 2)
 
 
+@pytest.mark.long
 def test_stanza_id_names_one_of_two_messages_with_the_same_id(server, log_in):
     sender, recipient = server.account(), server.account()
     for body in ("First", "Second"):

@@ -27,6 +27,7 @@ def test_a_new_room_reports_each_member(server, log_in):
     assert server.call("muc_light/addMembers", room=room["jid"], users=[tybalt.jid])["results"][0]["code"] == "notAllowed"
 
 
+@pytest.mark.long
 @both
 def test_a_batch_reports_each_item(server, log_in, category):
     juliet, romeo, nurse = (server.account() for _ in range(3))
@@ -48,6 +49,7 @@ def test_an_open_room_is_not_handed_to_a_stranger(server):
     assert "no affiliation" in refusal(server, "muc/transferOwnership", room=room, user=f"typo@{DOMAIN}")[2]
 
 
+@pytest.mark.long
 @both
 def test_ownership_passes_to_a_member(server, category):
     juliet, romeo = server.account(), server.account()

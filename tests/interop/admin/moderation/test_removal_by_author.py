@@ -57,6 +57,7 @@ def test_all_messages_of_an_author_leave_a_room_and_then_the_domain(server, log_
     assert progress(server, author=author, domain=DOMAIN)[-1]["messages"] == 0
 
 
+@pytest.mark.long
 def test_a_deleted_authors_messages_are_removed(server):
     spammer, victim = server.account(), server.account()
     say(server, spammer, victim.jid, "Spam")
@@ -66,6 +67,7 @@ def test_a_deleted_authors_messages_are_removed(server):
     assert message["removed"]
 
 
+@pytest.mark.long
 def test_sender_excludes_notifications_and_a_former_holders_messages(server):
     former, other = server.account(), server.account()
     room = light_room(server, former, other)
@@ -87,6 +89,7 @@ def test_the_scope_is_required_and_belongs_to_the_caller(server):
         assert request(server, token, author=author.jid, **arguments).status == 403, arguments
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("kind", ["chat", "muc_light", "unarchived"])
 def test_with_and_sender_also_limit_a_stanza_id(server, log_in, kind):
     """A backend's "delete my message" must not let members delete each other's."""
@@ -109,6 +112,7 @@ def test_with_and_sender_also_limit_a_stanza_id(server, log_in, kind):
     other.sees(lambda _: notices(other) == 1, "the notice")
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("is_by_sender", [False, True])
 def test_an_unarchived_message_is_removed_from_the_offline_queue(server, log_in, is_by_sender):
     sender, recipient = log_in(server.account()), server.account()

@@ -52,6 +52,7 @@ def test_a_mute_outlasts_the_membership(group, romeo, log_in):
     assert group.post(session) == "sent"
 
 
+@pytest.mark.long
 def test_a_muted_occupant_sends_no_private_messages(server, juliet, romeo, log_in):
     group = Group(server, "muc", juliet, romeo)
     sender = {"from": full_jid(group.enter(log_in(romeo)))}
@@ -69,6 +70,7 @@ def test_only_the_owner_posts_to_a_frozen_room(group, juliet, romeo, log_in):
     assert group.post(member) == "sent"
 
 
+@pytest.mark.long
 def test_the_operator_moderates_a_muted_member_in_a_frozen_room(server, group, romeo, log_in):
     session = group.enter(log_in(romeo))
     assert group.post(session, "<body>Rude</body>") == "sent"
@@ -101,6 +103,7 @@ def test_a_ban_removes_a_member_and_keeps_it_out(group, juliet, romeo, log_in):
     assert group.post(group.enter(session)) == "sent"
 
 
+@pytest.mark.long
 def test_mutes_and_bans_end_unless_they_were_replaced(server, group, romeo, log_in):
     session, tybalt, paris = group.enter(log_in(romeo)), server.account().jid, server.account().jid
     group.call("banMember", user=paris, seconds=1)
@@ -112,6 +115,7 @@ def test_mutes_and_bans_end_unless_they_were_replaced(server, group, romeo, log_
     assert group.batch("addMembers", tybalt, paris) == [True, "notAllowed"]
 
 
+@pytest.mark.long
 def test_invalid_requests_change_nothing(group, juliet, romeo):
     for command in ("muteMember", "banMember"):
         for invalid in ({"seconds": 0}, {"seconds": -1}, {"seconds": 2**40}, {"reason": "\0"}, {"reason": "x" * 257}):
@@ -128,6 +132,7 @@ def test_a_client_cannot_send_the_operators_request(group, romeo, log_in):
     assert not group.call("getRoomModeration")["frozen"]
 
 
+@pytest.mark.long
 def test_moderation_ends_with_the_room_but_not_with_the_account(server, group, juliet):
     tybalt = server.account().jid
     group.batch("addMembers", tybalt)

@@ -31,6 +31,7 @@ def test_request_for_another_account_is_refused(server):
     assert visitor.get(f"details?account={juliet.jid}").json["name"] == ""
 
 
+@pytest.mark.long
 def test_password_needs_https_and_is_rate_limited(start_server):
     server = start_server({"auth": {"failed_logins_per_account": 2}})
     juliet, remote = server.account(), Visitor(server)

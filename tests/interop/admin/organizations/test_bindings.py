@@ -76,6 +76,7 @@ def test_a_reused_username_gets_no_account_until_it_is_released(slapd, start_ser
     assert logs_in(jsmith)
 
 
+@pytest.mark.long
 def test_an_account_is_bound_at_its_first_use_and_follows_its_entry(slapd, start_server, settings, log_in):
     server = start_server(settings(slapd.settings()))
     juliet = log_in(user(server, "juliet"))

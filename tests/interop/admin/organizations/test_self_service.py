@@ -98,6 +98,7 @@ def test_export_omits_a_pubsub_node_that_the_user_has_lost(server, log_in):
     assert "Wherefore" not in export() and "Wherefore" in server.ctl("account", "exportData", "--user", juliet.jid)
 
 
+@pytest.mark.long
 def test_name_reaches_the_nickname_and_the_vcards(server, log_in):
     juliet = server.account()
     visitor, phone, stranger = signed_in(juliet), log_in(juliet), log_in(server.account())
@@ -118,6 +119,7 @@ def test_name_reaches_the_nickname_and_the_vcards(server, log_in):
     assert visitor.post("name", name="").json == {} and vcard_of(juliet.jid, stranger) == {"ROLE": "Daughter"}
 
 
+@pytest.mark.long
 def test_registration_stores_the_name_or_refuses_it(server):
     link, username = server.call("invite/create", domain=DOMAIN), unique("paris")
     assert register(server, link, username, "x" * 65) == "error"

@@ -72,6 +72,7 @@ def test_each_app_password_works_with_each_mechanism_until_it_is_revoked(site, l
     assert not logs_in(laptop) and visitor.get("details").status == 401
 
 
+@pytest.mark.long
 def test_app_password_works_with_channel_binding(site):
     def has_session():
         return any(f"jid={second.jid}/" in line and "SCRAM-SHA-256-PLUS" in line for line in site.log_text().splitlines())
@@ -185,6 +186,7 @@ def test_replayed_code_or_state_is_refused(site):
     assert other.get("details").status == 401
 
 
+@pytest.mark.long
 def test_second_tab_signs_in_and_replaces_the_session(site):
     visitor, claims, passwords = Visitor(site), user(unique("user")), []
     for url in [visitor.get("").headers["Location"] for _ in range(2)]:
@@ -302,6 +304,7 @@ def test_settings_admit_another_domain_and_other_clients(tmp_path, start_server)
         assert bearer(server, provider.access_token("nurse@verona.example", azp="wiki"))["status"] == "invalid_token"
 
 
+@pytest.mark.long
 def test_isolated_domain_shares_no_usernames(tmp_path, start_server):
     def sign_in(name):
         url = visitor.get(f"login?domain={OTHER_DOMAIN}").headers["Location"]
@@ -325,6 +328,7 @@ def test_isolated_domain_shares_no_usernames(tmp_path, start_server):
         assert sign_in(abroad.jid) == SIGNED_IN and logs_in(abroad)
 
 
+@pytest.mark.long
 def test_client_id_as_the_audience_admits_no_other_client(tmp_path, start_server):
     provider = Provider(tmp_path / "provider")
     server = start_server({"auth": provider.settings(audience="meerkat")})

@@ -91,6 +91,7 @@ def test_create_and_delete_room(api, people):
     assert api.mutate("muc.createInstantRoom", "jid", room=f"{room}/a", owner=owner, nick="Ali").rejection[0] == 400
 
 
+@pytest.mark.long
 def test_a_session_joins_the_room_that_it_creates(api, alice):
     """mod_muc_api:create_room/2 sends the owner's presence."""
     room = f"{unique('hall')}@{MUC_SERVICE}"
@@ -100,6 +101,7 @@ def test_a_session_joins_the_room_that_it_creates(api, alice):
     assert api.query("muc.listRoomUsers", "nick role", room=room).value == [{"nick": "Ali", "role": "MODERATOR"}]
 
 
+@pytest.mark.long
 def test_any_user_can_recreate_a_deleted_room(api, server, people, bob):
     """mod_muc_api:delete_room/2 leaves no tombstone."""
     room = muc_room(server, people[0])
@@ -107,6 +109,7 @@ def test_any_user_can_recreate_a_deleted_room(api, server, people, bob):
     join(bob, room, "Bob")
 
 
+@pytest.mark.long
 def test_room_config(api, server):
     """admin_get_room_config, admin_change_room_config"""
     room = muc_room(server)
@@ -125,6 +128,7 @@ def test_room_config(api, server):
     assert change(moderated=True, membersByDefault=True)["membersByDefault"] is True
 
 
+@pytest.mark.long
 def test_inviting_a_missing_user_succeeds(api, server, people):
     """mod_muc_api:invite_to_room/4 only routes the invitation."""
     room = muc_room(server, people[0])
@@ -137,6 +141,7 @@ def test_a_stranger_cannot_pass_on_the_password(api, server, people):
     assert api.mutate("muc.inviteUser", room=room, sender=people[1].jid, recipient=people[1].jid).code == "internal"
 
 
+@pytest.mark.long
 def test_invite_user(api, server, people, bob):
     """admin_invite_user, admin_invite_user_with_password"""
     for password in (None, "secret & more"):
@@ -147,6 +152,7 @@ def test_invite_user(api, server, people, bob):
         assert (invitation.sender, x.get("jid"), x.get("password")) == (people[0].jid, room, password)
 
 
+@pytest.mark.long
 def test_enter_and_exit(api, server, alice, bob):
     """admin_make_user_enter_room, _with_password and _bare_jid, admin_make_user_exit_room, admin_list_room_users"""
     room = muc_room(server, alice.account, set=["roomsecret=pa5sw0rd"])
@@ -183,6 +189,7 @@ def test_messages(api, server, alice, bob):
     assert message["stanza_id"] == bob.hears("Hello All!").xml.find("{urn:xmpp:sid:0}stanza-id").get("id")
 
 
+@pytest.mark.long
 def test_roles_affiliations_and_kick(api, server, people, bob):
     """admin_set_user_role, admin_kick_user, admin_set_user_affiliation, admin_list_room_affiliations"""
     room = muc_room(server, people[0])
@@ -225,6 +232,7 @@ def test_list_rooms(start_server, log_in):
     }
 
 
+@pytest.mark.long
 def test_missing_room_or_service(server, alice):
     """admin_try_*_nonexistent_room*, admin_try_*_nonexistent_domain"""
     api = GraphQL(server)

@@ -62,6 +62,7 @@ def run_all(api, room, user, is_wanted=lambda arguments: True):
     }
 
 
+@pytest.mark.long
 def test_create_room(api, people):
     """admin_create_room, admin_create_identified_room, admin_create_room_with_unprepped_id"""
     alice, name = people[0], unique("room")
@@ -82,6 +83,7 @@ def test_create_room(api, people):
     assert api.mutate("muc_light.createRoom", "jid", options=[{"key": "x", "value": ""}], **arguments).code == "validation_error"
 
 
+@pytest.mark.long
 def test_change_room_config(api, server, people):
     """admin_change_room_config, admin_change_room_config_errors"""
     alice, bob, kate = people
@@ -114,6 +116,7 @@ def test_invite_send_kick_and_delete(api, server, people, log_in):
     assert api.mutate("muc_light.deleteRoom", room=room).extensions == {"code": "room_not_found", "room": room}
 
 
+@pytest.mark.long
 def test_get_room_messages(api, server, people):
     """admin_get_room_messages"""
     alice = people[0]
@@ -131,6 +134,7 @@ def test_get_room_messages(api, server, people):
         assert early.value == {"stanzas": [], "limit": 50}
 
 
+@pytest.mark.long
 def test_blocking_list(api, server, people):
     """admin_blocking_list, admin_blocking_list_null"""
     alice, bob = server.account("alice"), people[1]
@@ -147,6 +151,7 @@ def test_blocking_list(api, server, people):
     assert change_and_read(action=Enum("ALLOW")) == []
 
 
+@pytest.mark.long
 def test_list_rooms(api, server, people):
     """admin_list_rooms, admin_list_rooms_pagination, admin_list_rooms_filter"""
     alice, bob, _ = people
@@ -171,6 +176,7 @@ def test_list_rooms(api, server, people):
     assert page("")[1] == len(server.call("muc_light/listRooms", mucDomain=LIGHT_SERVICE))
 
 
+@pytest.mark.long
 def test_missing_room_service_or_user(server, people):
     """admin_*_non_existent_domain, admin_*_errors"""
     api, alice = GraphQL(server), people[0]

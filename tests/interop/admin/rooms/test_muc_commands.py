@@ -31,6 +31,7 @@ def test_occupants_receive_the_same_stanzas_as_for_a_clients_own(server, log_in)
         assert len(transcript(session, room)) == count
 
 
+@pytest.mark.long
 def test_a_session_that_was_made_to_enter_leaves_when_it_ends(server, log_in):
     juliet, romeo = log_in(server.account("juliet")), log_in(server.account("romeo"))
     room = muc_room(server)
@@ -61,6 +62,7 @@ def test_a_user_has_only_its_own_rights(server, log_in):
     assert [occupant["nick"] for occupant in server.call("muc/listRoomUsers", room=room)] == ["Rose"]
 
 
+@pytest.mark.long
 def test_room_without_an_owner_is_created_with_options(server, log_in):
     juliet, romeo = server.account("juliet"), server.account("romeo")
     room = f"{unique('hall')}@{MUC_SERVICE}"
@@ -77,6 +79,7 @@ def test_room_without_an_owner_is_created_with_options(server, log_in):
     await_text(session, room, "destroy")
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(("arguments", "cause"), [
     ({"set": ["torches=1"]}, "torches=1 is not"),
     ({"set": ["maxusers=many"]}, "maxusers"),
@@ -90,6 +93,7 @@ def test_bad_arguments_create_no_room(server, arguments, cause):
     assert refusal(server, "muc/getRoomConfig", room=room)[:2] == (404, "notFound")
 
 
+@pytest.mark.long
 def test_unsupported_settings_are_reported(server):
     room = muc_room(server)
     config = json.dumps({"title": "Feast", "allowVisitorStatus": False, "allowQueryUsers": True})

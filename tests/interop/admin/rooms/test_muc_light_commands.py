@@ -36,6 +36,7 @@ def test_members_receive_the_same_stanzas_as_for_a_clients_requests(server, log_
         assert len(transcript(session, room)) == count
 
 
+@pytest.mark.long
 def test_mongooseimctl_options_and_json(server):
     juliet, romeo, name = server.account("juliet"), server.account("romeo"), unique("team")
     room = f"{name}@{LIGHT_SERVICE}"
@@ -60,6 +61,7 @@ def test_mongooseimctl_options_and_json(server):
     assert ctl("getBlockingList", "--user", romeo.jid) == [{"entityType": "ROOM", "entity": room, "action": "DENY"}]
 
 
+@pytest.mark.long
 def test_inviting_a_member_again_changes_nothing(server):
     juliet, romeo = server.account("juliet"), server.account("romeo")
     room = light_room(server, juliet, romeo, romeo, juliet)
@@ -68,6 +70,7 @@ def test_inviting_a_member_again_changes_nothing(server):
     ]
 
 
+@pytest.mark.long
 def test_an_invitation_that_has_no_effect_is_an_error(server):
     juliet, romeo, tybalt = (server.account(name) for name in ("juliet", "romeo", "tybalt"))
     room = light_room(server, juliet, romeo)
@@ -78,6 +81,7 @@ def test_an_invitation_that_has_no_effect_is_an_error(server):
     assert server.call("muc_light/listUserRooms", user=tybalt.jid) == []
 
 
+@pytest.mark.long
 def test_ownership_passes_on_and_the_last_member_deletes_the_room(server):
     juliet, romeo = server.account("juliet"), server.account("romeo")
     room = light_room(server, juliet, romeo)
@@ -87,6 +91,7 @@ def test_ownership_passes_on_and_the_last_member_deletes_the_room(server):
     assert refusal(server, "muc_light/getRoomConfig", room=room)[:2] == (404, "notFound")
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(("arguments", "code", "cause"), [
     ({"id": "a b"}, "badAddress", "not a valid room ID"),
     ({"id": ""}, "badAddress", "not a valid room ID"),
@@ -102,6 +107,7 @@ def test_bad_arguments_create_no_room(server, arguments, code, cause):
     assert server.call("muc_light/listUserRooms", user=juliet.jid) == []
 
 
+@pytest.mark.long
 def test_rooms_come_in_pages(server):
     juliet, prefix = server.account("juliet"), unique("paged") + "-"
     rooms = [light_room(server, juliet, id=f"{prefix}{number}") for number in range(3)]

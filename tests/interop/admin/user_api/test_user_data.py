@@ -40,6 +40,7 @@ def test_roster(alice, bob):
     assert [error["extensions"]["code"] for error in deleted.errors] == ["contact_not_found"]
 
 
+@pytest.mark.long
 def test_private_storage_inbox_upload_and_token(server, alice, bob):
     api, element = as_user(alice), "<note xmlns='urn:example'>mine</note>"
     assert "mine" in api.mutate("private.setPrivate", elementString=element).value
@@ -80,6 +81,7 @@ def test_a_user_reads_and_marks_only_its_own_conversations(server, alice, bob):
     assert api.query("inbox.listConversations", "with", after="nonsense").code == "bad_request"
 
 
+@pytest.mark.long
 def test_sessions_omit_an_operators_subscription(server, alice, log_in):
     api = as_user(alice)
     log_in(alice, "desk")
@@ -89,6 +91,7 @@ def test_sessions_omit_an_operators_subscription(server, alice, log_in):
         assert api.query("session.listSessions", "user ip").value == [{"user": f"{alice.jid}/desk", "ip": "127.0.0.1"}]
 
 
+@pytest.mark.long
 def test_a_vcard_is_public_except_to_blocked_users(alice, bob, log_in):
     def read(**arguments):
         return as_user(bob).query("vcard.getVcard", "formattedName", **arguments)

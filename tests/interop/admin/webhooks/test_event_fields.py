@@ -93,6 +93,7 @@ def test_a_sent_message_is_matched_fetched_edited_and_removed(server, backend):
     backend.expect(ACCEPTED, message_id=chat(server, DOMAIN, juliet), kind="system", sender=DOMAIN)
 
 
+@pytest.mark.long
 def test_kinds_of_a_clients_messages(server, backend, log_in):
     romeo, juliet = log_in(server.account("romeo")), server.account("juliet").jid
     forged = f"<x xmlns='{MUC}#user'><item jid='{juliet}'/></x><x xmlns='urn:xmpp:muclight:0#affiliations'/>"
@@ -111,6 +112,7 @@ def test_kinds_of_a_clients_messages(server, backend, log_in):
         backend.expect(ACCEPTED, message_id=id, sender=romeo.account.jid, kind=kind, target_id=target, body=body, room=None)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("service", ["muc", "muc_light"])
 def test_messages_of_a_room(server, backend, log_in, service):
     romeo = log_in(server.account("romeo"))
@@ -138,6 +140,7 @@ def test_no_push_event_for_a_member_who_is_out_of_reach(server, backend, log_in)
     assert notified(backend, id) == [free.jid]
 
 
+@pytest.mark.long
 def test_offline_members_of_a_muc_light_room(server, backend, earlier, tenant, log_in):
     romeo, online, blocking = (log_in(server.account()) for _ in range(3))
     hibernating, offline = log_in(server.account(), resumes=True), server.account()
@@ -162,6 +165,7 @@ def test_offline_members_of_a_muc_light_room(server, backend, earlier, tenant, l
     assert earlier.select("push.room") == []
 
 
+@pytest.mark.long
 def test_push_events_of_muted_conversations(server, backend, log_in):
     romeo, nurse, juliet = (log_in(server.account()) for _ in range(3))
     account, usual = juliet.account, server.account()
@@ -184,6 +188,7 @@ def test_push_events_of_muted_conversations(server, backend, log_in):
         backend.expect("push.room", message_id=id, account=usual.jid, muted=False)
 
 
+@pytest.mark.long
 def test_a_blocked_message_is_marked(server, backend, log_in):
     romeo, juliet = log_in(server.account()), log_in(server.account())
     for to in (romeo, juliet):
@@ -192,6 +197,7 @@ def test_a_blocked_message_is_marked(server, backend, log_in):
     backend.expect(ACCEPTED, message_id=send(romeo, juliet.account.jid, "<body>Hello</body>"), sender_only=True)
 
 
+@pytest.mark.long
 def test_absent_members_of_a_muc_room(server, backend, log_in):
     romeo, present = log_in(server.account("romeo")), log_in(server.account())
     absent, foreign = server.account().jid, server.account(domain=OTHER_DOMAIN).jid
@@ -211,6 +217,7 @@ def test_absent_members_of_a_muc_room(server, backend, log_in):
     backend.expect("push.room", account=foreign, sender=None)
 
 
+@pytest.mark.long
 def test_a_report_names_the_archive_of_each_message(server, backend, earlier, log_in):
     tybalt, juliet = log_in(server.account("tybalt")), log_in(server.account("juliet"))
     room = create_room(tybalt, "tybalt")

@@ -85,6 +85,7 @@ def test_selected_events_are_signed_and_match_the_schema(site, crm):
     assert request.headers["Authorization"] == "Basic " + base64.b64encode(b"us?er:p@ssword-of-the-url").decode()
 
 
+@pytest.mark.long
 def test_either_secret_verifies_a_request_during_rotation(site, crm):
     send(site, "rotation")
     crm.wait_for("rotation")
@@ -162,6 +163,7 @@ def test_mongooseim_gets_a_form_for_each_chat_message_with_a_body(site, log_in):
     assert "webhook-signature" not in request.headers
 
 
+@pytest.mark.long
 def test_best_effort_events_are_sent_too(site, log_in):
     account = site.server.account()
     site.server.call("stanza/sendMessage", to=account.jid, body=unique("offline"), **{"from": site.romeo.jid})
@@ -177,6 +179,7 @@ def test_best_effort_events_are_sent_too(site, log_in):
         jsonschema.validate(event, SCHEMA)
 
 
+@pytest.mark.long
 def test_status_metrics_and_doctor_report_each_webhook_without_credentials(site, crm):
     server = site.server
     send(site, "status")
@@ -200,6 +203,7 @@ def test_status_metrics_and_doctor_report_each_webhook_without_credentials(site,
     assert "failed to deliver to a webhook" in server.log_text()
 
 
+@pytest.mark.long
 def test_reload_reports_that_a_new_url_needs_a_restart(site):
     file = site.server.folder / "meerkat.toml"
     original = file.read_text()

@@ -73,6 +73,8 @@ class Server(Daemon):
         defaults = {
             "general": {"hosts": DOMAINS, "admins": [ADMIN]},
             "tls": {"certificates": [{"certificate": pem, "key": pem}]},
+            # The minimum, because hashing passwords is most of the server's work in a typical test.
+            "auth": {"scram_iterations": 4096},
             "limits": {"connections": 500},
             "admin": {"users": [{"name": BACKEND[0], "password": BACKEND[1], "role": "admin"}]},
             "listen": {
