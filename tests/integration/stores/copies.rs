@@ -261,14 +261,13 @@ mod long {
         for node in 0..3 {
             execute_sqlite(replicas.folder_at(node), UNVERIFY).await;
         }
-        replicas.reads = READS;
-        Box::pin(replicas.start(options)).await;
-
-        let member = replicas.member_at(0);
-        let leader = wait_until!(TIMEOUT, member.status().leader, "no leader");
+        // The leader resumes its term after the restart, and raises the version at once.
+        let leader = wait_until!(TIMEOUT, replicas.member_at(0).status().leader, "no leader");
         let odd = leader.0 as usize - 1;
         execute_sqlite(replicas.folder_at(odd), DIVERGE).await;
-        wait_until!(TIMEOUT, member.upgrade(TIMEOUT).await, "no upgrade");
+        replicas.reads = READS;
+        Box::pin(replicas.launch(options)).await;
+
         until_diverged(&replicas, odd).await;
         for healthy in [odd + 1, odd + 2] {
             wait_until!(TIMEOUT, origin(&replicas, healthy).await, "not verified");
