@@ -1,7 +1,5 @@
 """The steps that an operator takes, each with what has to come of it. Each begins and ends with three servers that are well."""
 import base64
-import re
-import shutil
 import ssl
 
 from api import Refused
@@ -11,7 +9,7 @@ from health_check import check_control_d
 from moving import import_to_postgres, import_to_sqlite, mongooseim_commands
 from observations import containers, is_cluster, listed, machine_of, pods, until, were_one_by_one
 from operations import say
-from releases import CHART, kept_secrets, replica_count
+from releases import CHART, PREVIOUS_CHART, kept_secrets, replica_count
 from replication import replicated_sqlite
 
 
@@ -171,25 +169,16 @@ def lose_all(operator):
 def roll_back(operator):
     """from the previous release to today's server, and back to it, while users write to each other"""
     place = ("--namespace", "former", "--wait", "--timeout=10m")
-    operator.helm("install", "meerkat", former_chart(operator.state / "former"), *place, "--create-namespace",
-                  "--set", "replicaCount=3")
+    operator.helm("install", "meerkat", PREVIOUS_CHART, *place, "--create-namespace", "--set", "replicaCount=3,image.tag=released")
     is_cluster(operator, 3, "meerkat", "former")
     operator.make_accounts("meerkat-0", "former")
-    for command in (["upgrade", "meerkat", CHART, "--reuse-values"], ["rollback", "meerkat"]):
+    for command in (["upgrade", "meerkat", CHART, "--reuse-values", "--set", "image.tag="], ["rollback", "meerkat"]):
         with operator.load("meerkat", "former"):
             operator.helm(*command, *place)
             were_one_by_one(operator, "meerkat", "former")
             is_cluster(operator, 3, "meerkat", "former")
         say(operator.run("meerkat-0", "meerkatctl", "cluster", "list", namespace="former"))
     operator.helm("uninstall", "meerkat", *place)
-
-
-def former_chart(folder):
-    """The chart, with the image of the previous release."""
-    shutil.copytree(CHART, folder)
-    about = folder / "Chart.yaml"
-    about.write_text(re.sub("^appVersion:.*", "appVersion: released", about.read_text(), flags=re.MULTILINE))
-    return str(folder)
 
 
 def second_release(operator):
