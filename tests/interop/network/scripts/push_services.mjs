@@ -5,7 +5,7 @@ import crypto from "node:crypto";
 import { readFileSync } from "node:fs";
 import { createSecureServer } from "node:http2";
 import { buffer } from "node:stream/consumers";
-import ece from "http_ece";
+import * as ece from "http_ece";
 
 const { address, host, pem, apple, sandbox, google } = JSON.parse(process.argv[2]);
 const tell = (told) => console.log(JSON.stringify(told));
