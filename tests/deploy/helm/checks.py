@@ -29,6 +29,12 @@ def test(function):
     return function
 
 
+def long(function):
+    """Only in the long form."""
+    function.is_long = True
+    return function
+
+
 def upgrade_error(installed, values):
     """The chart's reason to refuse an upgrade of these objects, or an empty string."""
     with cluster.with_release(installed) as there:
@@ -86,6 +92,7 @@ def version():
 
 
 @test
+@long
 def values_change_what_they_should():
     """what each value changes is what tests/deploy/helm/effects says"""
     cases = [(file, case) for file in effects.files() for case in effects.read(file)[1]]
@@ -191,6 +198,7 @@ def upgrades_keep_the_database():
 
 
 @test
+@long
 def single_server_keeps_its_token_key():
     """a single SQLite server is standalone wherever its login tokens stay valid"""
     for values, by_host_name, has_key in (([], "false", True), (["--set-file", "config=config/meerkat.toml"], "false", True),
@@ -203,6 +211,7 @@ def single_server_keeps_its_token_key():
 
 
 @test
+@long
 def reused_values():
     """`--reuse-values` on a release of the previous chart, which lacks any newer values, renders what today's defaults do"""
     features = ["--set", "hosts={example.com},certManager.issuer=ca,monitoring.prometheusRule.enabled=true,redis.url=redis://cache",
@@ -212,6 +221,7 @@ def reused_values():
 
 
 @test
+@long
 def old_releases_stop_first():
     """an upgrade from the charts of 0.2 to 0.4 needs stopped nodes, and one with the defaults of 0.2 is refused"""
     installed = render()
@@ -252,6 +262,7 @@ def renders_identically():
 
 
 @test
+@long
 def runbook_links():
     """alerts link to projectUrl, and name only the file without one"""
     for url, prefix in (("", ""), ("https://git.example.com/meerkat/", "https://git.example.com/meerkat/blob/main/")):
@@ -262,6 +273,7 @@ def runbook_links():
 
 
 @test
+@long
 def releases_side_by_side():
     """two releases in one namespace share nothing"""
     one, other = render(*ALL, release="one"), render(*ALL, release="two")

@@ -1,4 +1,4 @@
-"""Tests of the chart: `tests/deploy/helm/run [--list] [--write] [TEST...]`."""
+"""Tests of the chart: `tests/deploy/helm/run [--list | --write | --long | TEST...]`."""
 import sys
 import time
 import traceback
@@ -19,10 +19,12 @@ def main(arguments):
     if arguments == ["--list"]:
         print("\n".join(f"{name:34}{test.__doc__}" for name, test in tests.items()))
         return 0
+    if arguments in ([], ["--long"]):
+        arguments = [name for name, test in tests.items() if arguments or not getattr(test, "is_long", False)]
     if unknown := set(arguments) - tests.keys():
         print(f"tests/deploy/helm/run: there is no test {', '.join(sorted(unknown))}; --list names them", file=sys.stderr)
         return 2
-    chosen = {name: test for name, test in tests.items() if not arguments or name in arguments}
+    chosen = {name: test for name, test in tests.items() if name in arguments}
     failed = sum(not passes(name, test) for name, test in chosen.items())
     print(f"{len(chosen) - failed} passed, {failed} failed")
     return int(failed > 0)

@@ -1,4 +1,4 @@
-"""Runs the checks against one server: `main.py [--list] [CHECK...]`. `run` beside it prepares what this needs."""
+"""Runs the checks against one server: `main.py [--list] [--long] [CHECK...]`. `run` beside it prepares what this needs."""
 import argparse
 import asyncio
 import logging
@@ -22,13 +22,15 @@ OVERALL_SECONDS = 900
 def main():
     arguments = argparse.ArgumentParser(prog="tests/interop/clients/run")
     arguments.add_argument("--list", action="store_true", help="what there is")
+    arguments.add_argument("--long", action="store_true", help="also run the checks of the long form")
     arguments.add_argument("--keep", action="store_true", help="keep the server's folder: its log, its database")
     arguments.add_argument("checks", nargs="*", metavar="CHECK")
     wanted = arguments.parse_args()
     known = [check.name for check in checks.ALL]
     if unknown := set(wanted.checks) - set(known):
         arguments.error(f"no check is named {', '.join(sorted(unknown))}; --list tells their names")
-    chosen = [check for check in checks.ALL if not wanted.checks or check.name in wanted.checks]
+    chosen = [check for check in checks.ALL
+              if (check.name in wanted.checks if wanted.checks else wanted.long or wanted.list or not check.is_long)]
     if wanted.list:
         for check in chosen:
             print(f"{check.name}\n    {check.about}")

@@ -44,6 +44,7 @@ def test_untrusted_certificate_does_not_turn_tls_off(postgres, new_node, tmp_pat
     assert "see sslmode and sslrootcert of the URL" in node.doctor()
 
 
+@pytest.mark.long
 def test_doctor_counts_the_connections_of_other_roles_and_finds_the_tightest_limit(postgres, new_node):
     database = postgres.create_owned_database()
     node = new_node(database.url)
@@ -53,6 +54,7 @@ def test_doctor_counts_the_connections_of_other_roles_and_finds_the_tightest_lim
         assert "6 connections, others use 0, one node needs up to 13: raise the CONNECTION LIMIT of the role" in node.doctor()
 
 
+@pytest.mark.long
 def test_node_waits_for_a_denied_identity_and_continues_after_the_grant(postgres, new_node):
     database = postgres.create_owned_database()
     revoke = "REVOKE EXECUTE ON FUNCTION pg_control_system() FROM PUBLIC"

@@ -14,7 +14,7 @@ from meerkat_tests.programs import MEERKATCTL
 from meerkat_tests.waiting import TIMEOUT
 from ports import free_port
 
-ROW = re.compile(r"(?P<psql>\w+) +(?:(?P<meerkat>tls|plain|refused) +)?(?:(?P<version>\d+)\+ +)?"
+ROW = re.compile(r"(?P<short>\* )?(?P<psql>\w+) +(?:(?P<meerkat>tls|plain|refused) +)?(?:(?P<version>\d+)\+ +)?"
                  r"(?P<variables>(?:[A-Z]+=\S+ )*)(?P<url>.+)")
 RULES = """
 host all meerkat all scram-sha-256
@@ -54,8 +54,9 @@ def rows():
         elif line and not line.startswith("#"):
             row = ROW.fullmatch(line)
             outcomes = row["psql"], row["meerkat"] or row["psql"]
+            marks = [] if row["short"] else pytest.mark.long
             row = Row(certificate, *outcomes, int(row["version"] or 0), row["variables"], row["url"])
-            yield pytest.param(row, id=f"{certificate} {row.variables}{row.url}")
+            yield pytest.param(row, id=f"{certificate} {row.variables}{row.url}", marks=marks)
 
 
 class Table:

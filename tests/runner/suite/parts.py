@@ -287,7 +287,7 @@ def cargo(plan):
 
 
 def interop(plan):
-    return [job(plan, "interop", ["tests/interop/clients/run"], uses_standard_ports=True)]
+    return [job(plan, "interop", ["tests/interop/clients/run", *["--long"] * plan.form.is_long], uses_standard_ports=True)]
 
 
 def pytest_job(plan, name, suite, long_shares, short_shares, *options, **more):
@@ -387,11 +387,11 @@ def packaging(plan):
 
 
 def monitoring(plan):
-    return [job(plan, "monitoring", ["tests/deploy/monitoring/run", plan.binaries["meerkat"]])]
+    return [job(plan, "monitoring", ["tests/deploy/monitoring/run", *["--long"] * plan.form.is_long, plan.binaries["meerkat"]])]
 
 
 def chart(plan):
-    return [job(plan, "chart", ["tests/deploy/helm/run"])]
+    return [job(plan, "chart", ["tests/deploy/helm/run", *["--long"] * plan.form.is_long])]
 
 
 def docker_job(plan, *arguments):

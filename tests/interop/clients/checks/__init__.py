@@ -11,6 +11,7 @@ class Check:
     name: str
     run: Callable
     seconds: float
+    is_long: bool
 
     @property
     def about(self):
@@ -20,11 +21,11 @@ class Check:
 ALL: list[Check] = []
 
 
-def check(function=None, *, seconds=60):
+def check(function=None, *, seconds=60, is_long=False):
     """A check is a function with a sentence about it; it gets a `Fixture` and raises what is wrong. What it
     returns, if anything, is printed behind its name."""
     def add(function):
-        ALL.append(Check(function.__name__.replace("_", "-"), function, seconds))
+        ALL.append(Check(function.__name__.replace("_", "-"), function, seconds, is_long))
         return function
     return add(function) if function else add
 

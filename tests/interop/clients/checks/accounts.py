@@ -31,7 +31,7 @@ async def an_account_from_its_beginning_to_its_end(fixture):
     assert romeo.jid not in await server.control("account", "listUsers", "--domain", DOMAIN)
 
 
-@check
+@check(is_long=True)
 async def a_password_that_saslprep_changes(fixture):
     """slixmpp prepares passwords by SASLprep, @xmpp/client and tokio-xmpp do not: all three log in with one that has ²,
     µ, ´, ™ and fullwidth letters, and so do they after it was changed to another."""

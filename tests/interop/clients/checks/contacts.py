@@ -96,7 +96,7 @@ async def presence_of_those_who_come_and_go(fixture):
         assert len(gone) == 1, gone
 
 
-@check
+@check(is_long=True)
 async def a_request_waits_for_who_is_away(fixture):
     """A subscription request to somebody away comes at each login until it is answered."""
     romeo, juliet = await fixture.accounts("romeo", "juliet")

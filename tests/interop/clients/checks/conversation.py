@@ -26,7 +26,7 @@ async def slixmpp_starttls_and_xmppjs_direct_tls(fixture):
     return await _converse(Slixmpp(fixture.server, romeo, "orchard"), XmppJs(fixture.server, juliet, "balcony", direct=True))
 
 
-@check
+@check(is_long=True)
 async def slixmpp_direct_tls_and_xmppjs_starttls(fixture):
     """slixmpp over direct TLS and @xmpp/client over STARTTLS talk."""
     romeo, juliet = await fixture.accounts("romeo", "juliet")

@@ -14,7 +14,7 @@ from .contacts import befriend
 from .rooms import last_line_of
 
 
-@check(seconds=120)
+@check(seconds=120, is_long=True)
 async def an_encrypted_conversation(fixture):
     """Two accounts in profanity publish OMEMO keys, fetch each other's, and read what the other has encrypted."""
     accounts = await fixture.accounts("romeo", "juliet")

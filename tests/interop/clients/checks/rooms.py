@@ -22,7 +22,7 @@ async def last_line_of(*arguments):
     return done.stdout.splitlines()[-1]
 
 
-@check(seconds=120)
+@check(seconds=120, is_long=True)
 async def three_programs_in_a_room(fixture):
     """profanity makes a room, and poezio and @xmpp/client join it. All see what each says, the history, the subject and a kick."""
     (romeo, juliet, tybalt), server = await fixture.accounts("romeo", "juliet", "tybalt"), fixture.server

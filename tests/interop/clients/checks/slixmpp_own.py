@@ -17,7 +17,7 @@ HERE = Path(__file__).parent.parent
 ON_STANDARD_PORTS = {f"test_tls_check.TestTLS.test_connect_{way}" for way in ("custom", "direct_tls", "starttls")}
 
 
-@check(seconds=400)
+@check(seconds=400, is_long=True)
 async def the_integration_tests_of_slixmpp(fixture):
     """slixmpp's own integration tests pass, all but those that known-failures.txt lists with its reason."""
     server, known = fixture.server, _known_failures()

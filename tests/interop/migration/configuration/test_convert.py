@@ -81,7 +81,6 @@ def test_refused_conversion_prints_no_configuration(tmp_path):
     assert json.loads(run(MEERKATCTL, "config", "convert", "--json", file).stdout)["errors"]
 
 
-@pytest.mark.long
 def test_only_admins_create_rooms_and_service_nodes(new_target, log_in):
     restricted = {"creators": "admins"}
     server = new_target({"general": {"admins": ["nurse@example.com"]}, "modules": {"muc": restricted, "pubsub": restricted}})

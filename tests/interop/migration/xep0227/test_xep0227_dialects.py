@@ -11,8 +11,6 @@ from moving.mongooseim import content
 from moving.target import Target
 from moving.xep0227 import JULIET, PASSWORD, ROMEO, archive, document, message, user
 
-pytestmark = pytest.mark.long
-
 NewTarget, LogIn = Callable[..., Target], Callable[..., Session]
 
 NAMESPACES = "xmlns='urn:xmpp:pie:0' xmlns:xi='http://www.w3.org/2001/XInclude'"
@@ -60,7 +58,7 @@ def tigase_export(top: Path, pep: str) -> Path:
     return top
 
 
-@pytest.mark.parametrize("entry", [".", "server-data.xml"])
+@pytest.mark.parametrize("entry", [".", pytest.param("server-data.xml", marks=pytest.mark.long)])
 def test_tigase_export_imports_whole(new_target: NewTarget, log_in: LogIn, tmp_path: Path, entry: str) -> None:
     target = new_target()
     assert target.import_from("xep-0227", tigase_export(tmp_path / "export", tigase_pep()) / entry, "--finish")["losses"] == []
@@ -68,6 +66,7 @@ def test_tigase_export_imports_whole(new_target: NewTarget, log_in: LogIn, tmp_p
     assert [item.get("id") for item in log_in(target, ROMEO, PASSWORD).items(JULIET, NODE)] == ["monday"]
 
 
+@pytest.mark.long
 def test_node_for_certain_domains_becomes_private(new_target: NewTarget, log_in: LogIn, tmp_path: Path) -> None:
     target, export = new_target(), tigase_export(tmp_path / "export", tigase_pep("capulet.example", "<result/>" * 2))
     report = target.import_from("xep-0227", export, "--finish", "--accept-losses")

@@ -1,6 +1,6 @@
 """Domains that come and go while the server runs."""
 import lab
-from checks import long, short
+from checks import long
 from checks.peers import join
 from clients import befriend, client
 from servers import Meerkat, meerkats
@@ -46,7 +46,7 @@ async def life_of_a_domain(count):
     assert "enabled, 0 accounts" in await last.ctl(f"domain details {name}")
 
 
-@short
+@long
 async def a_domain_comes_and_goes():
     await life_of_a_domain(1)
 

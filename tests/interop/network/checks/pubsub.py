@@ -3,7 +3,7 @@ import asyncio
 import json
 
 import lab
-from checks import long, short
+from checks import long
 from clients import befriend, client
 from servers import Ejabberd, Meerkat, Prosody, meerkats
 
@@ -59,7 +59,7 @@ async def exchange(server, peer):
     assert "has no node" in await server.ctl(f"pubsub items {service} {feed}", code=1)
 
 
-@short
+@long
 async def events_of_contacts_on_each_peer():
     kinds = Meerkat(), Meerkat(), Prosody(modules='"pep"'), Ejabberd(modules="mod_pubsub: {plugins: [flat, pep]}")
     server, *peers = await asyncio.gather(*(one.start() for one in kinds))

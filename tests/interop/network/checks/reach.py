@@ -7,7 +7,7 @@ import re
 from slixmpp import ComponentXMPP
 
 import lab
-from checks import long, short
+from checks import long
 from checks.components import GATE, forwarded
 from checks.peers import INFO
 from checks.push import PUSH
@@ -136,7 +136,7 @@ async def origins(site):
                     "own component": await component(node), "other component": shared}
 
 
-@short
+@long
 async def reach_of_a_domain():
     site = await Site().start()
     await matrix(site, *await origins(site), site.limit_domain)
