@@ -57,6 +57,7 @@ fn only_the_message_beside_a_secret_is_replaced() {
 
     let ended = json!({
         "sessions": 1, "devices": 1, "tokens": 1, "pushRegistrations": 1, "invitations": 1, "uploadSlots": 1,
+        "appPasswords": 1, "browserSessions": 1,
     });
     let recovered = json!({
         "jid": "a@b", "message": "Done", "ended": ended, "review": ["a"], "notEnded": [], "resetLink": link,
@@ -66,7 +67,8 @@ fn only_the_message_beside_a_secret_is_replaced() {
     assert_eq!(stored["resetLink"], stored_link);
 
     for (password, message) in [("", "Changed"), ("cauldron", SHOWN_ONCE)] {
-        let config = json!({ "jid": "a@b", "message": "Changed", "password": password });
+        let config =
+            json!({ "jid": "a@b", "message": "Changed", "password": password, "ignored": [] });
         let stored = parse("muc/changeRoomConfiguration", &config).stored;
         assert_eq!(stored["password"], "");
         assert_eq!(stored["message"], message);

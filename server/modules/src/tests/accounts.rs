@@ -103,7 +103,7 @@ async fn salts_and_roster_epochs_are_unique() {
     assert_ne!(epochs[0], epochs[1]);
 }
 
-/// The credentials that PLAIN is verified against are always stored.
+/// PLAIN is verified against any credential, and needs none of its own.
 #[tokio::test(start_paused = true)]
 async fn credentials_are_stored_for_the_configured_mechanisms() {
     let server = TestServer::configured(|config| {
@@ -123,7 +123,7 @@ async fn credentials_are_stored_for_the_configured_mechanisms() {
         .expect("account exists");
     let mut hashes: Vec<ScramHash> = secrets.by_hash.iter().map(|secret| secret.hash).collect();
     hashes.sort_unstable();
-    assert_eq!(hashes, [ScramHash::Sha1, ScramHash::Sha256]);
+    assert_eq!(hashes, [ScramHash::Sha1]);
 }
 
 async fn secrets(server: &TestServer, account: &BareJid) -> Vec<ScramSecret> {

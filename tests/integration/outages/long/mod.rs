@@ -2,4 +2,6 @@
 
 mod conflicts;
 mod disk;
+mod late_start;
+mod rooms;
 mod standby;
