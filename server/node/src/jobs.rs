@@ -233,7 +233,7 @@ mod tests {
     use crate::ClusterParts;
 
     /// Returns the hours for which the database stays usable by older servers with this
-    /// configuration, or `None` after 100 hours.
+    /// configuration, or `None` after 26 hours.
     async fn hours_until_finished(text: &str) -> Option<u64> {
         let config = meerkat_config::parse(text, Path::new("test"), &[]).expect("a configuration");
         let store = Arc::new(MemoryStore::new());
@@ -249,7 +249,7 @@ mod tests {
         );
         let node = node.await.expect("a node");
         let begun = Instant::now();
-        tokio::time::timeout(Duration::from_hours(100), node.spawn_schema_upgrade())
+        tokio::time::timeout(Duration::from_hours(26), node.spawn_schema_upgrade())
             .await
             .ok()?
             .expect("the job ends without a panic");

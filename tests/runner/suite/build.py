@@ -33,17 +33,22 @@ class BuildFailed(Exception):
 def build(source, *more_targets):
     """Everything in the workspace, with all features: with fewer packages chosen Cargo gives what they depend on other
     features, and compiles it once more. Gives the programs, and all files that were made or are still good."""
-    command = ["cargo", "test", "--workspace", "--locked", "--no-run", "--tests", *more_targets,
-               "--message-format", "json-render-diagnostics"]
-    cargo = subprocess.run(command, cwd=source, env={**os.environ, **ENVIRONMENT}, stdout=subprocess.PIPE, text=True)
-    if cargo.returncode:
-        raise BuildFailed
+    # `--tests` leaves out a target with `test = false`, even beside its name.
+    lines = _compile(source, "--tests", *more_targets) + _compile(source, "--test", "integration")
     programs, artifacts = [], []
-    for line in cargo.stdout.splitlines():
+    for line in lines:
         message = json.loads(line)
         artifacts += message.get("filenames", [])
         if message.get("executable") and message["target"]["kind"][0] in ("lib", "bin", "test"):
             programs.append(Program(
                 message["target"]["name"], Path(message["executable"]),
                 Path(message["manifest_path"]).parent, message["profile"]["test"]))
-    return programs, artifacts
+    return list({program.path: program for program in programs}.values()), artifacts
+
+
+def _compile(source, *targets):
+    command = ["cargo", "test", "--workspace", "--locked", "--no-run", *targets, "--message-format", "json-render-diagnostics"]
+    cargo = subprocess.run(command, cwd=source, env={**os.environ, **ENVIRONMENT}, stdout=subprocess.PIPE, text=True)
+    if cargo.returncode:
+        raise BuildFailed
+    return cargo.stdout.splitlines()
