@@ -26,15 +26,23 @@ fn start_beside_an_older_node_is_refused_before_the_file_is_migrated() {
     let runtime = Runtime::new().expect("a runtime");
     let recorded = released::recorded("0.4");
     let config = recorded.join("sqlite.toml");
-    // In the last case, only this node's own schema shows that the upgrade is unfinished.
-    for (supported, version, advice) in
-        [(1..=6, 6, STOP_ALL), (1..=7, 6, FINISH), (1..=7, 7, FINISH)]
-    {
+    for (supported, version, cookie, advice) in [
+        (1..=6, 6, COOKIE, STOP_ALL),
+        (
+            1..=6,
+            6,
+            "a secret that only this node has",
+            "the cookies differ",
+        ),
+        (1..=7, 6, COOKIE, FINISH),
+        // Only this node's own schema shows that the upgrade is unfinished.
+        (1..=7, 7, COOKIE, FINISH),
+    ] {
         let older = older_node(&runtime, supported, version);
         let (own, other) = (format!("127.9.193.1:{}", free_port()), older.address());
         let seeds = format!("{own},{other}");
         let mut variables = vec![
-            ("CLUSTER_COOKIE", COOKIE),
+            ("CLUSTER_COOKIE", cookie),
             ("MEERKAT__CLUSTER__LISTEN", &*own),
             ("MEERKAT__CLUSTER__ADVERTISE", &*own),
             ("MEERKAT__CLUSTER__SEEDS", &*seeds),
