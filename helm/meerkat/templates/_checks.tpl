@@ -8,7 +8,9 @@ meerkat postgres password passwd secret changeme change-me admin root test minio
 {{- $live := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "meerkat.fullname" .) -}}
 {{- $isOld := eq (dig "metadata" "labels" "app.kubernetes.io/version" "" $live) "0.1.0" -}}
 {{- $running := max (dig "spec" "replicas" 0 $live) (dig "status" "replicas" 0 $live) -}}
-{{- if and $isOld $running (not .Values.maintenance) (ne (include "meerkat.replicas" .) "0") -}}
+{{- $wanted := ternary .Values.autoscaling.maxReplicas .Values.replicaCount .Values.autoscaling.enabled | int -}}
+{{- /* Replacing the only pod stops all nodes. */ -}}
+{{- if and $isOld $running (gt (max $running $wanted) 1) (not .Values.maintenance) (ne (include "meerkat.replicas" .) "0") -}}
 there is no rolling upgrade from Meerkat 0.4 or older: back up the data, stop all nodes by upgrading with --reset-then-reuse-values
 {{- "" }} and maintenance=true, and start them again: see "Stop all nodes" in docs/install/kubernetes-operations.md
 {{- else if not (hasKey .Values.service "port") -}}

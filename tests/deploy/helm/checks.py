@@ -229,6 +229,7 @@ def old_releases_stop_first():
     for version, count, values, error in (
             ("0.1.0", 3, "replicaCount=3", "stop all nodes"), ("0.1.0", 1, "autoscaling.enabled=true", "stop all nodes"),
             ("0.1.0", 3, "maintenance=true", ""), ("0.1.0", 3, "replicaCount=0", ""), ("0.1.0", 0, "replicaCount=3", ""),
+            ("0.1.0", 1, "replicaCount=1", ""), ("0.1.0", 3, "replicaCount=1", "stop all nodes"),
             ("0.5.0", 3, "replicaCount=3", ""), ("0.5.0", 3, "service.port=null", "replace --reuse-values")):
         nodes["metadata"]["labels"]["app.kubernetes.io/version"], nodes["spec"]["replicas"] = version, count
         found = upgrade_error(installed, values)
