@@ -70,6 +70,7 @@ def test_many_scram_iterations_are_accepted(postgres, new_node, parameters, iter
     assert done.returncode == 0, done.stderr
 
 
+@pytest.mark.long
 def test_error_names_the_limit_of_scram_iterations(postgres, new_node):
     url = f"{create_user(postgres, 100_001)}?channel_binding=require"
     assert "scram_iterations of at most 100,000" in run(*new_node(url).offline_command("db", "status")).stderr
