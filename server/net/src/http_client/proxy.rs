@@ -55,19 +55,47 @@ impl ProxySettings {
         if !self.has_proxy() || url.scheme_str() != Some("https") {
             return Ok(None);
         }
-        // `Matcher` knows no entries with a port.
+        // `Matcher` knows no entries with a port or with brackets.
         let exceptions = self.exceptions.replace(&format!(":{port},"), ",");
-        let matcher = Matcher::builder().https(&self.url).no(exceptions);
-        let Some(proxy) = matcher
-            .build_strict()
-            .map_err(|_| invalid())?
-            .intercept(url)
-        else {
+        let exceptions = exceptions.split(',');
+        let exceptions = exceptions.map(|it| it.strip_circumfix('[', ']').unwrap_or(it));
+        let exceptions = Vec::from_iter(exceptions).join(",");
+        // An exempt host does not depend on a valid variable.
+        let any_proxy = Matcher::builder().https("http://proxy").no(exceptions);
+        if any_proxy.build_lossy().intercept(url).is_none() {
             return Ok(None);
-        };
+        }
+        let matcher = Matcher::builder().https(self.url.trim_end_matches('/'));
+        let matcher = matcher.build_strict().map_err(|_| invalid())?;
+        let proxy = matcher.intercept(url).ok_or_else(invalid)?;
         // With `@` or `/` in the password, a part of it would count as the host, and be logged.
         let is_whole = self.url.matches('@').count() == usize::from(proxy.basic_auth().is_some());
         let is_valid = is_whole && proxy.uri().scheme_str() == Some("http");
         is_valid.then_some(Some(proxy)).ok_or_else(invalid)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn uses_proxy(url: &str, exceptions: &str, target: &'static str) -> Option<bool> {
+        let (url, exceptions) = (url.to_owned(), format!("{exceptions},{LOOPBACK},"));
+        let proxy = ProxySettings { url, exceptions }.proxy_for(&Uri::from_static(target), 443);
+        proxy.ok().map(|proxy| proxy.is_some())
+    }
+
+    #[test]
+    fn exempt_hosts_need_no_valid_proxy() {
+        let invalid = "http://us:a^b@proxy:3128";
+        assert_eq!(uses_proxy(invalid, "", "https://example.com"), None);
+        assert_eq!(uses_proxy(invalid, "", "https://localhost"), Some(false));
+    }
+
+    #[test]
+    fn usual_spellings_are_understood() {
+        for (listed, expected) in [("[fd00::1]", false), ("[fd00::1]:443", false), ("[fd00::1]:8443", true)] {
+            assert_eq!(uses_proxy("proxy:3128/", listed, "https://[fd00::1]"), Some(expected), "{listed}");
+        }
     }
 }

@@ -92,9 +92,10 @@ pub fn private_key(pem: &[u8]) -> Result<PrivateKeyDer<'static>, CertificateErro
         .find(|it| it.tag().ends_with("PRIVATE KEY"))
         .ok_or_else(|| binary_or(pem, CertificateErrorKind::NoKey))?;
     let der = key.contents().to_vec();
+    let section = text.split("PRIVATE KEY-----").nth(1).unwrap_or(&text);
     match key.tag().trim() {
         "ENCRYPTED PRIVATE KEY" => Err(CertificateErrorKind::EncryptedKey),
-        _ if text.contains("4,ENCRYPTED") => Err(CertificateErrorKind::EncryptedKey),
+        _ if section.contains("4,ENCRYPTED") => Err(CertificateErrorKind::EncryptedKey),
         "PRIVATE KEY" => Ok(PrivateKeyDer::Pkcs8(der.into())),
         "RSA PRIVATE KEY" => Ok(PrivateKeyDer::Pkcs1(der.into())),
         "EC PRIVATE KEY" => Ok(PrivateKeyDer::Sec1(der.into())),
@@ -158,11 +159,11 @@ fn binary_or(bytes: &[u8], error: CertificateErrorKind) -> CertificateErrorKind 
 }
 
 fn sections(text: &str) -> Result<Vec<Pem>, CertificateErrorKind> {
+    // The stored key of a domain is the text that the administrator sent, which may have escapes.
+    let text = text.replace("\\n", "\n").replace("\\r", "\n");
     let is_read = |line: &&str| !IGNORED_LINES.iter().any(|it| line.starts_with(it));
     let lines = text.split(['\r', '\n']).map(str::trim).filter(is_read);
     let text = Vec::from_iter(lines.filter(|it| !it.is_empty())).join("\n");
-    // The stored key of a domain is the text that the administrator sent, which may have escapes.
-    let text = text.replace("\\n", " ").replace("\\r", " ");
     // The parser's own messages can quote a key.
     let problem = match pem::parse_many(&text) {
         Ok(sections) if are_all(&sections, &text) => return Ok(sections),

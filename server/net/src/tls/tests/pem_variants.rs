@@ -27,6 +27,7 @@ fn variants(first: &str, second: &str) -> Vec<(&'static str, Vec<u8>)> {
         ("no-break spaces", each_line("\u{a0}", " \n\n")),
         ("one line", each_line("", " ")),
         ("escaped newlines", each_line("", "\\n")),
+        ("escaped newlines after a comment", [b"# Issuer: a\\n".to_vec(), each_line("", "\\n")].concat()),
         ("two byte order marks", format!("\u{feff}{first}\u{feff}{second}").into()),
         ("UTF-16", utf16(&clean, u16::to_be_bytes)),
         ("UTF-16, then ASCII", [utf16(first, u16::to_le_bytes), second.into()].concat()),
