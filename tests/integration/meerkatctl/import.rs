@@ -23,7 +23,7 @@ const REFUSED: &str = "line 5: a row is jid,password or user,domain,password; th
 line 6: this server does not serve its domain
 line 7: a password must have 1 to 4092 bytes, and no control characters
 line 8: a row is jid,password or user,domain,password; this one has 4 fields
-line 9: a quoted field must end with a quote, followed by a comma or a line break
+line 9: a quoted field must end with a quote, followed by a separator or a line break
 5 lines were rejected
 ";
 
@@ -99,7 +99,7 @@ fn domain_comes_from_the_row_or_from_the_server() {
     let output = server.ctl_with_input(&import, "username,password\nnurse,c\n");
     assert_eq!(
         output.error,
-        "line 2: this row has no domain, and the server has several; add the column domain\n\
+        "line 2: this row's domain is ambiguous; put it into a column named domain\n\
          1 line was rejected\n"
     );
 }

@@ -94,8 +94,16 @@ mod tests {
 
     #[test]
     fn usual_spellings_are_understood() {
-        for (listed, expected) in [("[fd00::1]", false), ("[fd00::1]:443", false), ("[fd00::1]:8443", true)] {
-            assert_eq!(uses_proxy("proxy:3128/", listed, "https://[fd00::1]"), Some(expected), "{listed}");
+        for (listed, expected) in [
+            ("[fd00::1]", false),
+            ("[fd00::1]:443", false),
+            ("[fd00::1]:8443", true),
+        ] {
+            assert_eq!(
+                uses_proxy("proxy:3128/", listed, "https://[fd00::1]"),
+                Some(expected),
+                "{listed}"
+            );
         }
     }
 }

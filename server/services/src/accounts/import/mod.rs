@@ -51,8 +51,8 @@ pub enum RowError {
         "this row has more fields than the header; put a password that contains the separator in double quotes"
     )]
     ExtraFields,
-    /// The row has only a name, which might belong to any of the server's domains.
-    #[error("this row has no domain, and the server has several; add the column domain")]
+    /// The row has only a name, and the server has several domains, or an unknown column may name one.
+    #[error("this row's domain is ambiguous; put it into a column named domain")]
     NoDomain,
     /// White space around the password may or may not belong to it.
     #[error(
@@ -60,8 +60,11 @@ pub enum RowError {
     )]
     WhiteSpace,
     /// A quoted field is unterminated, or text follows its closing quote.
-    #[error("a quoted field must end with a quote, followed by a comma or a line break")]
+    #[error("a quoted field must end with a quote, followed by a separator or a line break")]
     Quotes,
+    /// The file's lines end in LF, so the CR may belong to the password.
+    #[error("this row contains a carriage return; remove it, or put the field in double quotes")]
+    CarriageReturn,
     /// The SCRAM credentials are unusable.
     #[error(transparent)]
     Keys(CredentialsError),

@@ -28,6 +28,7 @@ pub(super) fn rows(text: &str, separator: u8, mut line: usize) -> impl Iterator<
         .delimiter(separator)
         .from_reader(Cursor::new(text));
     let (mut start, mut end) = (0_usize, 0_usize);
+    let has_line_feeds = text.contains('\n');
     let rows = std::iter::from_fn(move || {
         // Files joined with `cat` each have a byte order mark.
         let rest = text.get(end..)?;
@@ -39,7 +40,14 @@ pub(super) fn rows(text: &str, separator: u8, mut line: usize) -> impl Iterator<
             Some((_, end)) => *end,
             None => start + rest.find(['\r', '\n']).unwrap_or(rest.len()),
         };
-        let cells = row.map(|(cells, _)| cells).ok_or(RowError::Quotes);
+        let mut cells = row.map(|(cells, _)| cells).ok_or(RowError::Quotes);
+        if has_line_feeds && text.as_bytes().get(end - 1) == Some(&b'\r') {
+            let tail = text[end..].split('\n').next().unwrap_or_default();
+            if !tail.trim().is_empty() {
+                end += tail.len();
+                cells = Err(RowError::CarriageReturn);
+            }
+        }
         Some(Row { line, cells })
     });
     rows.filter(|row| !matches!(&row.cells, Ok(cells) if cells.iter().all(Cell::is_blank)))

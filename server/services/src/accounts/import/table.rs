@@ -52,10 +52,14 @@ impl AccountList {
         };
         let rows = rows(&text, layout.separator, 1);
         for Row { line, cells } in rows.skip_while(|row| row.line < layout.first_line) {
-            if let (Some(header), Ok(cells)) = (&layout.header, &cells)
-                && header.names.iter().zip(cells).any(marks_as_disabled)
-            {
-                return Err(TableError::Disabled(line));
+            if let (Some(header), Ok(cells)) = (&layout.header, &cells) {
+                // Files joined with `cat` each have the header.
+                if names(cells) == header.names {
+                    continue;
+                }
+                if header.names.iter().zip(cells).any(marks_as_disabled) {
+                    return Err(TableError::Disabled(line));
+                }
             }
             let fields = cells.and_then(|cells| match &layout.header {
                 Some(header) if !header.is_usual() => header.fields(&cells, domains),
@@ -161,8 +165,7 @@ enum Keys {
 impl Header {
     /// Returns `None` if the row does not name the required columns.
     fn of(cells: &[Cell], domains: &[String]) -> Option<Header> {
-        let names = cells[..width(cells)].iter();
-        let names = Vec::from_iter(names.map(|cell| cell.text.trim().to_lowercase()));
+        let names = names(cells);
         // `user,localhost,password` is an account.
         if let [_, second, _] = &names[..]
             && (second == "localhost" || second.contains('.') || domains.contains(second))
@@ -184,9 +187,16 @@ impl Header {
         let keys = find(&["keys", "pass_details"]).map(Keys::One).or_else(four);
         let user = jid.or(find(&["user", "username"]))?;
         let domain = find(&["domain", "host", "server", "server_host"]).filter(|_| jid.is_none());
+        // A cell after the last name would otherwise hide the rest of a password.
+        let is_password_last = password == Some(names.len() - 1);
+        let columns = if is_password_last {
+            names.len()
+        } else {
+            cells.len()
+        };
         (password.is_some() || keys.is_some()).then_some(Header {
             names,
-            columns: cells.len(),
+            columns,
             user,
             domain,
             password,
@@ -211,7 +221,9 @@ impl Header {
         let domain = match (self.domain, domains) {
             (Some(at), _) => Some(cell(at)),
             _ if user.contains('@') || self.names[self.user] == "jid" => None,
-            (None, [only]) => Some(only.as_str()),
+            (None, [only]) if !self.names.iter().any(|it| may_name_domains(it)) => {
+                Some(only.as_str())
+            }
             _ => return Err(RowError::NoDomain),
         };
         let mut password = match self.password {
@@ -231,6 +243,17 @@ impl Header {
         let fields = [Some(user), domain, Some(password), keys.as_deref()];
         Ok(fields.into_iter().flatten().map(str::to_owned).collect())
     }
+}
+
+/// Returns the cells of a row as the names of columns.
+fn names(cells: &[Cell]) -> Vec<String> {
+    let cells = cells[..width(cells)].iter();
+    cells.map(|cell| cell.text.trim().to_lowercase()).collect()
+}
+
+fn may_name_domains(column: &str) -> bool {
+    let words = ["domain", "host", "server", "realm", "tenant"];
+    words.iter().any(|word| column.contains(word)) && !column.ends_with("key")
 }
 
 /// Returns the fields of a row that is `jid,password` or `user,domain,password`.
@@ -357,6 +380,8 @@ mod tests {
             CLEAN.replace("juliet", "\u{feff}juliet"),
             CLEAN.replace('\n', "\r"),
             CLEAN.replace('\n', "\r\n"),
+            CLEAN.replace('\n', "\r\r\n"),
+            "user,password\nromeo,art thou\nUser,Password\njuliet,\"a,b;c\"".to_owned(),
             "username,password\nromeo,art thou\njuliet,\"a,b;c\"".to_owned(),
             "password,domain,user\nart thou,localhost,romeo\n\"a,b;c\",localhost,juliet".to_owned(),
             "id,user,password,seen\n1,romeo,art thou,x\n2,juliet,\"a,b;c\",\n".to_owned(),
@@ -402,6 +427,19 @@ mod tests {
         ];
         assert_eq!(refused, expected);
         assert_eq!(sent(list, 1), [(6, "last@b|h".to_owned())]);
+    }
+
+    #[test]
+    fn no_password_is_cut_and_no_domain_is_guessed() {
+        for (text, reason) in [
+            ("user,password,\nromeo,art,thou\n", RowError::ExtraFields),
+            ("user,password\nromeo,art\rthou\n", RowError::CarriageReturn),
+            ("user,vhost,password\nromeo,b,c\n", RowError::NoDomain),
+        ] {
+            let list = read(text).unwrap();
+            assert_eq!(list.refused, [RejectedRow { line: 2, reason }], "{text:?}");
+            assert_eq!(list.remaining(), 0, "{text:?}");
+        }
     }
 
     /// Includes the headers and rows of other servers' database tables.
