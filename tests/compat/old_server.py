@@ -4,10 +4,6 @@ import subprocess
 import tempfile
 from pathlib import Path
 
-import admin_data
-import app_data
-import later
-import shared_data
 from meerkat_tests.daemon import spawn
 from meerkat_tests.releases import RELEASES
 
@@ -61,8 +57,7 @@ class OldServer:
         self.data, self.config = self.folder / "data", self.folder / "meerkat.toml"
         # The options of the commands that read the files, and not the control socket.
         self.place = ["--config", str(self.config), "--data", str(self.data)]
-        additions = [(later, "0.2"), (app_data, "0.3"), (admin_data, "0.3"), (shared_data, "0.4")]
-        self.config.write_text(COMMON + settings + "".join(part.CONFIGURATION for part, since in additions if self.has(since)))
+        self.config.write_text(COMMON + settings)
         self.variables = {"PATH": "/usr/bin:/bin", **variables}
 
     def __enter__(self):
