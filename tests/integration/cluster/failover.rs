@@ -28,11 +28,6 @@ fn message(body: &str) -> String {
     )
 }
 
-#[test]
-fn a_retry_that_another_node_acknowledged_is_kept_once() {
-    retry_on_another_node(ProcessCluster::new(61), Fault::SwallowReply);
-}
-
 /// The session of the retry has ended by the time the first node recovers.
 fn retry_on_another_node(nodes: ProcessCluster, fault: Fault) {
     let port = PostgresServer::shared().port();
@@ -221,5 +216,10 @@ mod long {
         let mut juliet = managed(&servers[2], "juliet", "balcony");
         juliet.send(&message("saved"));
         assert!(!juliet.read_until("h='1'").contains("type='error'"));
+    }
+
+    #[test]
+    fn a_retry_that_another_node_acknowledged_is_kept_once() {
+        retry_on_another_node(ProcessCluster::new(61), Fault::SwallowReply);
     }
 }

@@ -11,58 +11,6 @@ fn names(server: &ProcessServer) -> Vec<String> {
     up(server).into_iter().map(|(_, name)| name).collect()
 }
 
-#[test]
-fn leader_transfers_leadership_and_leaves() {
-    let nodes = ProcessCluster::new(13);
-    let servers = nodes.joined(3);
-    let at = leader(&servers);
-    // The third node becomes a voter shortly after it joins.
-    until(&servers[at], |server| voters(server) == 3);
-    let unknown = servers[at].ctl(&["cluster", "transfer-leader", "meerkat@unknown"]);
-    assert_eq!(
-        unknown.refused(),
-        "there is no node meerkat@unknown in the cluster"
-    );
-    let output = servers[at].ctl(&["cluster", "transfer-leader"]).done();
-    assert!(output.ends_with(" is the leader\n"), "{output}");
-    assert!(
-        !output.starts_with(&ProcessCluster::name(at as u8)),
-        "{output}"
-    );
-    let second = (at + 1) % 3;
-    until(&servers[second], |_| leader(&servers) != at);
-    servers[at].ctl(&["cluster", "leave"]).done();
-    until(&servers[second], |server| up(server).len() == 2);
-}
-
-#[test]
-fn either_of_two_nodes_accepts_logins_while_the_other_is_stopped() {
-    let nodes = ProcessCluster::new(14);
-    let mut servers = nodes.joined(2);
-    servers[0].account("juliet");
-    for _ in 0..2 {
-        let leaver = leader(&servers);
-        stop(&mut servers[leaver]);
-        let survivor = &servers[1 - leaver];
-        let output = survivor.ctl(&["cluster", "list"]).done();
-        assert!(
-            output.contains(&format!(
-                "{}  leader",
-                ProcessCluster::name(1 - leaver as u8)
-            )),
-            "{output}"
-        );
-        drop(BlockingClient::login(
-            survivor.client_port(),
-            "juliet",
-            "balcony",
-        ));
-        nodes.run(&mut servers[leaver], leaver as u8, &[]);
-        servers[leaver].started();
-        until(&servers[1 - leaver], |server| up(server).len() == 2);
-    }
-}
-
 mod long {
     use super::*;
 
@@ -204,6 +152,58 @@ mod long {
         for server in &servers {
             server.started();
             until(server, |server| up(server).len() == 3);
+        }
+    }
+
+    #[test]
+    fn leader_transfers_leadership_and_leaves() {
+        let nodes = ProcessCluster::new(13);
+        let servers = nodes.joined(3);
+        let at = leader(&servers);
+        // The third node becomes a voter shortly after it joins.
+        until(&servers[at], |server| voters(server) == 3);
+        let unknown = servers[at].ctl(&["cluster", "transfer-leader", "meerkat@unknown"]);
+        assert_eq!(
+            unknown.refused(),
+            "there is no node meerkat@unknown in the cluster"
+        );
+        let output = servers[at].ctl(&["cluster", "transfer-leader"]).done();
+        assert!(output.ends_with(" is the leader\n"), "{output}");
+        assert!(
+            !output.starts_with(&ProcessCluster::name(at as u8)),
+            "{output}"
+        );
+        let second = (at + 1) % 3;
+        until(&servers[second], |_| leader(&servers) != at);
+        servers[at].ctl(&["cluster", "leave"]).done();
+        until(&servers[second], |server| up(server).len() == 2);
+    }
+
+    #[test]
+    fn either_of_two_nodes_accepts_logins_while_the_other_is_stopped() {
+        let nodes = ProcessCluster::new(14);
+        let mut servers = nodes.joined(2);
+        servers[0].account("juliet");
+        for _ in 0..2 {
+            let leaver = leader(&servers);
+            stop(&mut servers[leaver]);
+            let survivor = &servers[1 - leaver];
+            let output = survivor.ctl(&["cluster", "list"]).done();
+            assert!(
+                output.contains(&format!(
+                    "{}  leader",
+                    ProcessCluster::name(1 - leaver as u8)
+                )),
+                "{output}"
+            );
+            drop(BlockingClient::login(
+                survivor.client_port(),
+                "juliet",
+                "balcony",
+            ));
+            nodes.run(&mut servers[leaver], leaver as u8, &[]);
+            servers[leaver].started();
+            until(&servers[1 - leaver], |server| up(server).len() == 2);
         }
     }
 }

@@ -6,26 +6,6 @@ use meerkat_tests::failing_sync::FailingSync;
 use meerkat_tests::process::cluster::{ProcessCluster, kill_and_lose_the_disk, status, until, up};
 use meerkat_tests::process::server::ProcessServer;
 
-#[test]
-fn bootstrap_is_refused_while_a_node_with_its_disk_is_reachable() {
-    let nodes = ProcessCluster::new(43);
-    let mut servers = nodes.joined(3);
-    servers[1..].iter_mut().for_each(kill_and_lose_the_disk);
-    until(&servers[0], |server| status(server)["quorum"] == false);
-    nodes.run(&mut servers[1], 1, &[]);
-    until(&servers[1], |server| server.socket().exists());
-    let output = servers[1]
-        .ctl(&["cluster", "bootstrap", "--force"])
-        .refused();
-    assert_eq!(
-        output,
-        format!(
-            "{} is responding and still has its disk: re-create the cluster on that node instead",
-            ProcessCluster::name(0)
-        )
-    );
-}
-
 mod long {
     use super::*;
 
@@ -156,5 +136,25 @@ mod long {
         servers
             .iter()
             .for_each(|server| until(server, |server| up(server).len() == 3));
+    }
+
+    #[test]
+    fn bootstrap_is_refused_while_a_node_with_its_disk_is_reachable() {
+        let nodes = ProcessCluster::new(43);
+        let mut servers = nodes.joined(3);
+        servers[1..].iter_mut().for_each(kill_and_lose_the_disk);
+        until(&servers[0], |server| status(server)["quorum"] == false);
+        nodes.run(&mut servers[1], 1, &[]);
+        until(&servers[1], |server| server.socket().exists());
+        let output = servers[1]
+            .ctl(&["cluster", "bootstrap", "--force"])
+            .refused();
+        assert_eq!(
+            output,
+            format!(
+                "{} is responding and still has its disk: re-create the cluster on that node instead",
+                ProcessCluster::name(0)
+            )
+        );
     }
 }

@@ -12,6 +12,5 @@ mod lost_disks;
 mod operator;
 mod refused;
 mod restored;
-mod resumption;
 mod strangers;
 mod traces;

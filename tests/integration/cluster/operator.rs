@@ -55,107 +55,6 @@ fn assert_each_node_has_the_programs_version(server: &ProcessServer) {
     }
 }
 
-#[test]
-fn sessions_of_all_nodes_are_listed_kicked_and_drained() {
-    let nodes = ProcessCluster::new(31);
-    let mut servers = [nodes.start(0), nodes.start(1), ProcessServer::absent()];
-    // A stop during the push module's scan after the start would count as a crash.
-    let without_push = [("MEERKAT__MODULES__PUSH__ENABLED", "false")];
-    nodes.run(&mut servers[2], 2, &without_push);
-    servers.iter().for_each(ProcessServer::started);
-    for server in &servers {
-        until(server, |server| up(server).len() == 3);
-    }
-    servers[0].account("juliet");
-    servers[0].account("romeo");
-    let mut balcony = BlockingClient::login(servers[0].client_port(), "juliet", "balcony");
-    balcony.appear();
-    let chamber = BlockingClient::login(servers[1].client_port(), "juliet", "chamber");
-    let (orchard, id) = resumable(&servers[2], "romeo", "orchard");
-    for server in &servers {
-        until(server, |server| {
-            server.ctl(&["session", "countSessions"]).out == "3\n"
-        });
-    }
-    servers
-        .iter()
-        .for_each(assert_each_node_has_the_programs_version);
-    the_cluster_has_the_newest_version(&servers);
-    let listed = servers[1].json(&["session", "listSessions"]);
-    let listed = listed["session"]["listSessions"]
-        .as_array()
-        .expect("a list");
-    let visible: Vec<(&Value, &Value, &Value, &Value, &Value)> = listed
-        .iter()
-        .map(|s| (&s["user"], &s["node"], &s["own"], &s["ip"], &s["priority"]))
-        .collect();
-    let name_of = |number| json!(ProcessCluster::name(number));
-    let null = Value::Null;
-    let loopback = json!("127.0.0.1");
-    assert_eq!(
-        visible,
-        [
-            (
-                &json!("juliet@localhost/balcony"),
-                &name_of(0),
-                &json!(false),
-                &loopback,
-                &json!(0)
-            ),
-            (
-                &json!("juliet@localhost/chamber"),
-                &name_of(1),
-                &json!(true),
-                &loopback,
-                &null
-            ),
-            (
-                &json!("romeo@localhost/orchard"),
-                &name_of(2),
-                &json!(false),
-                &loopback,
-                &null
-            ),
-        ]
-    );
-    let lines = servers[1].ctl(&["session", "listSessions"]).done();
-    assert!(
-        lines
-            .lines()
-            .next()
-            .is_some_and(|line| line.ends_with(&format!(", on {}", ProcessCluster::name(0)))),
-        "{lines}"
-    );
-
-    // Kick a session on another node. The command returns once the session is closed.
-    let kick = [
-        "session",
-        "kickUserSession",
-        "--user",
-        "juliet@localhost/balcony",
-        "--reason",
-        "late",
-    ];
-    assert_eq!(
-        servers[1].ctl(&kick).done(),
-        "The session juliet@localhost/balcony was closed\n"
-    );
-    assert!(balcony.rest().contains(">late</text>"));
-    for server in &servers {
-        until(server, |server| {
-            server.ctl(&["session", "countSessions"]).out == "2\n"
-        });
-    }
-    let kick = ["session", "kickUser", "--user", "juliet@localhost"];
-    assert_eq!(
-        servers[2].ctl(&kick).done(),
-        "The session juliet@localhost/chamber was closed\n"
-    );
-    chamber.rest();
-
-    drains_and_stops(&nodes, &mut servers, orchard, &id);
-}
-
 fn the_cluster_has_the_newest_version(servers: &[ProcessServer]) {
     let output = status(&servers[1]);
     assert_eq!(
@@ -324,5 +223,106 @@ mod long {
         until(&lost[1], |server| up(server).len() == 2);
         let mut juliet = BlockingClient::login(lost[1].client_port(), "juliet", "balcony");
         juliet.appear();
+    }
+
+    #[test]
+    fn sessions_of_all_nodes_are_listed_kicked_and_drained() {
+        let nodes = ProcessCluster::new(31);
+        let mut servers = [nodes.start(0), nodes.start(1), ProcessServer::absent()];
+        // A stop during the push module's scan after the start would count as a crash.
+        let without_push = [("MEERKAT__MODULES__PUSH__ENABLED", "false")];
+        nodes.run(&mut servers[2], 2, &without_push);
+        servers.iter().for_each(ProcessServer::started);
+        for server in &servers {
+            until(server, |server| up(server).len() == 3);
+        }
+        servers[0].account("juliet");
+        servers[0].account("romeo");
+        let mut balcony = BlockingClient::login(servers[0].client_port(), "juliet", "balcony");
+        balcony.appear();
+        let chamber = BlockingClient::login(servers[1].client_port(), "juliet", "chamber");
+        let (orchard, id) = resumable(&servers[2], "romeo", "orchard");
+        for server in &servers {
+            until(server, |server| {
+                server.ctl(&["session", "countSessions"]).out == "3\n"
+            });
+        }
+        servers
+            .iter()
+            .for_each(assert_each_node_has_the_programs_version);
+        the_cluster_has_the_newest_version(&servers);
+        let listed = servers[1].json(&["session", "listSessions"]);
+        let listed = listed["session"]["listSessions"]
+            .as_array()
+            .expect("a list");
+        let visible: Vec<(&Value, &Value, &Value, &Value, &Value)> = listed
+            .iter()
+            .map(|s| (&s["user"], &s["node"], &s["own"], &s["ip"], &s["priority"]))
+            .collect();
+        let name_of = |number| json!(ProcessCluster::name(number));
+        let null = Value::Null;
+        let loopback = json!("127.0.0.1");
+        assert_eq!(
+            visible,
+            [
+                (
+                    &json!("juliet@localhost/balcony"),
+                    &name_of(0),
+                    &json!(false),
+                    &loopback,
+                    &json!(0)
+                ),
+                (
+                    &json!("juliet@localhost/chamber"),
+                    &name_of(1),
+                    &json!(true),
+                    &loopback,
+                    &null
+                ),
+                (
+                    &json!("romeo@localhost/orchard"),
+                    &name_of(2),
+                    &json!(false),
+                    &loopback,
+                    &null
+                ),
+            ]
+        );
+        let lines = servers[1].ctl(&["session", "listSessions"]).done();
+        assert!(
+            lines
+                .lines()
+                .next()
+                .is_some_and(|line| line.ends_with(&format!(", on {}", ProcessCluster::name(0)))),
+            "{lines}"
+        );
+
+        // Kick a session on another node. The command returns once the session is closed.
+        let kick = [
+            "session",
+            "kickUserSession",
+            "--user",
+            "juliet@localhost/balcony",
+            "--reason",
+            "late",
+        ];
+        assert_eq!(
+            servers[1].ctl(&kick).done(),
+            "The session juliet@localhost/balcony was closed\n"
+        );
+        assert!(balcony.rest().contains(">late</text>"));
+        for server in &servers {
+            until(server, |server| {
+                server.ctl(&["session", "countSessions"]).out == "2\n"
+            });
+        }
+        let kick = ["session", "kickUser", "--user", "juliet@localhost"];
+        assert_eq!(
+            servers[2].ctl(&kick).done(),
+            "The session juliet@localhost/chamber was closed\n"
+        );
+        chamber.rest();
+
+        drains_and_stops(&nodes, &mut servers, orchard, &id);
     }
 }

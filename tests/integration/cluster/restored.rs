@@ -16,58 +16,6 @@ fn id(server: &ProcessServer, number: u8) -> Option<u64> {
         .map(|(id, _)| id)
 }
 
-#[test]
-fn node_with_a_rolled_back_log_rejoins_with_a_new_id() {
-    let nodes = ProcessCluster::new(46);
-    let mut servers = nodes.joined(3);
-    let before = id(&servers[0], 2).expect("the node is up");
-    servers[0].account("juliet");
-    stop(&mut servers[2]);
-    let folder = servers[2].data().join("cluster");
-    let backup = servers[2].folder().join("backup");
-    assert!(
-        Command::new("cp")
-            .arg("-a")
-            .args([&folder, &backup])
-            .status()
-            .expect("cp starts")
-            .success()
-    );
-
-    nodes.run(&mut servers[2], 2, &[]);
-    servers[2].started();
-    // A restart alone changes nothing.
-    until(&servers[2], |server| id(server, 2) == Some(before));
-    for _ in 0..50 {
-        drop(BlockingClient::login(
-            servers[2].client_port(),
-            "juliet",
-            "balcony",
-        ));
-    }
-    stop(&mut servers[2]);
-    std::fs::remove_dir_all(&folder).expect("the directory exists");
-    std::fs::rename(&backup, &folder).expect("the backup exists");
-
-    nodes.run(&mut servers[2], 2, &[]);
-    servers[2].started();
-    assert!(
-        servers[2].log().contains("was restored from a backup"),
-        "{}",
-        servers[2].log()
-    );
-    for server in &servers {
-        until(server, |server| {
-            up(server).len() == 3 && id(server, 2).is_some_and(|now| now > before)
-        });
-    }
-    drop(BlockingClient::login(
-        servers[2].client_port(),
-        "juliet",
-        "balcony",
-    ));
-}
-
 mod long {
     use super::*;
 
@@ -102,5 +50,57 @@ mod long {
         assert_eq!(clone.wait(), Some(2), "{}", clone.log());
         assert!(clone.log().contains(&nodes.address(1)));
         assert_eq!(up(&servers[0]).len(), 2);
+    }
+
+    #[test]
+    fn node_with_a_rolled_back_log_rejoins_with_a_new_id() {
+        let nodes = ProcessCluster::new(46);
+        let mut servers = nodes.joined(3);
+        let before = id(&servers[0], 2).expect("the node is up");
+        servers[0].account("juliet");
+        stop(&mut servers[2]);
+        let folder = servers[2].data().join("cluster");
+        let backup = servers[2].folder().join("backup");
+        assert!(
+            Command::new("cp")
+                .arg("-a")
+                .args([&folder, &backup])
+                .status()
+                .expect("cp starts")
+                .success()
+        );
+
+        nodes.run(&mut servers[2], 2, &[]);
+        servers[2].started();
+        // A restart alone changes nothing.
+        until(&servers[2], |server| id(server, 2) == Some(before));
+        for _ in 0..50 {
+            drop(BlockingClient::login(
+                servers[2].client_port(),
+                "juliet",
+                "balcony",
+            ));
+        }
+        stop(&mut servers[2]);
+        std::fs::remove_dir_all(&folder).expect("the directory exists");
+        std::fs::rename(&backup, &folder).expect("the backup exists");
+
+        nodes.run(&mut servers[2], 2, &[]);
+        servers[2].started();
+        assert!(
+            servers[2].log().contains("was restored from a backup"),
+            "{}",
+            servers[2].log()
+        );
+        for server in &servers {
+            until(server, |server| {
+                up(server).len() == 3 && id(server, 2).is_some_and(|now| now > before)
+            });
+        }
+        drop(BlockingClient::login(
+            servers[2].client_port(),
+            "juliet",
+            "balcony",
+        ));
     }
 }

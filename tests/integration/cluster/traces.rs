@@ -11,76 +11,6 @@ fn message(id: &str, to: &str) -> String {
     format!("<message type='chat' id='{id}' to='{to}'><body>wherefore</body></message>")
 }
 
-#[test]
-fn a_trace_follows_its_stanza_to_other_nodes() {
-    let nodes = ProcessCluster::new(90);
-    let collector = Collector::start();
-    let [local, remote] = [0, 1].map(|number| {
-        let mut server = ProcessServer::absent();
-        nodes.run(&mut server, number, &collector.variables());
-        server.started();
-        server
-    });
-    local.account("romeo");
-    local.account("juliet");
-    let mut juliet = BlockingClient::login(remote.client_port(), "juliet", "j");
-    juliet.send("<enable xmlns='urn:xmpp:sm:3' resume='true'/>");
-    let enabled = juliet.read_until("/>");
-    let sm_id = enabled
-        .split(" id='")
-        .nth(1)
-        .and_then(|rest| rest.split('\'').next())
-        .expect("an id");
-    // Once Romeo's node has applied his bind, it has also applied Juliet's earlier one.
-    let mut romeo = BlockingClient::login(local.client_port(), "romeo", "r");
-
-    romeo.send(
-        "<iq type='get' id='asks' to='juliet@localhost/j'><ping xmlns='urn:xmpp:ping'/></iq>",
-    );
-    juliet.read_until("id='asks'");
-    juliet.send("<a xmlns='urn:xmpp:sm:3' h='1'/>");
-    collector.expect(
-        "asks",
-        &[
-            "route iq on meerkat-0",
-            "  receive on meerkat-1",
-            "    acknowledge on meerkat-1 juliet@localhost/j",
-            "    deliver on meerkat-1 juliet@localhost/j",
-        ],
-    );
-
-    // Juliet acknowledges the message only after she has resumed on Romeo's node.
-    romeo.send(&message("moves", "juliet@localhost/j"));
-    juliet.read_until("id='moves'");
-    drop(juliet);
-    let mut juliet = BlockingClient::authenticated(local.client_port(), "juliet");
-    juliet.send(&format!(
-        "<resume xmlns='urn:xmpp:sm:3' previd='{sm_id}' h='1'/>"
-    ));
-    juliet.read_until("id='moves'");
-    juliet.send("<a xmlns='urn:xmpp:sm:3' h='2'/>");
-    collector.expect(
-        "moves",
-        &[
-            "route message on meerkat-0",
-            "  acknowledge on meerkat-0 juliet@localhost/j",
-            "  receive on meerkat-1",
-            "    deliver on meerkat-1 juliet@localhost/j",
-            "  save on meerkat-0",
-        ],
-    );
-
-    romeo.send(&message("refused", "nobody@localhost"));
-    collector.expect(
-        "refused",
-        &[
-            "route message on meerkat-0 service-unavailable",
-            "  save on meerkat-0",
-        ],
-    );
-    assert!(!collector.everything().contains("wherefore"));
-}
-
 mod long {
     use super::*;
 
@@ -132,5 +62,75 @@ mod long {
                 "  save on one",
             ],
         );
+    }
+
+    #[test]
+    fn a_trace_follows_its_stanza_to_other_nodes() {
+        let nodes = ProcessCluster::new(90);
+        let collector = Collector::start();
+        let [local, remote] = [0, 1].map(|number| {
+            let mut server = ProcessServer::absent();
+            nodes.run(&mut server, number, &collector.variables());
+            server.started();
+            server
+        });
+        local.account("romeo");
+        local.account("juliet");
+        let mut juliet = BlockingClient::login(remote.client_port(), "juliet", "j");
+        juliet.send("<enable xmlns='urn:xmpp:sm:3' resume='true'/>");
+        let enabled = juliet.read_until("/>");
+        let sm_id = enabled
+            .split(" id='")
+            .nth(1)
+            .and_then(|rest| rest.split('\'').next())
+            .expect("an id");
+        // Once Romeo's node has applied his bind, it has also applied Juliet's earlier one.
+        let mut romeo = BlockingClient::login(local.client_port(), "romeo", "r");
+
+        romeo.send(
+            "<iq type='get' id='asks' to='juliet@localhost/j'><ping xmlns='urn:xmpp:ping'/></iq>",
+        );
+        juliet.read_until("id='asks'");
+        juliet.send("<a xmlns='urn:xmpp:sm:3' h='1'/>");
+        collector.expect(
+            "asks",
+            &[
+                "route iq on meerkat-0",
+                "  receive on meerkat-1",
+                "    acknowledge on meerkat-1 juliet@localhost/j",
+                "    deliver on meerkat-1 juliet@localhost/j",
+            ],
+        );
+
+        // Juliet acknowledges the message only after she has resumed on Romeo's node.
+        romeo.send(&message("moves", "juliet@localhost/j"));
+        juliet.read_until("id='moves'");
+        drop(juliet);
+        let mut juliet = BlockingClient::authenticated(local.client_port(), "juliet");
+        juliet.send(&format!(
+            "<resume xmlns='urn:xmpp:sm:3' previd='{sm_id}' h='1'/>"
+        ));
+        juliet.read_until("id='moves'");
+        juliet.send("<a xmlns='urn:xmpp:sm:3' h='2'/>");
+        collector.expect(
+            "moves",
+            &[
+                "route message on meerkat-0",
+                "  acknowledge on meerkat-0 juliet@localhost/j",
+                "  receive on meerkat-1",
+                "    deliver on meerkat-1 juliet@localhost/j",
+                "  save on meerkat-0",
+            ],
+        );
+
+        romeo.send(&message("refused", "nobody@localhost"));
+        collector.expect(
+            "refused",
+            &[
+                "route message on meerkat-0 service-unavailable",
+                "  save on meerkat-0",
+            ],
+        );
+        assert!(!collector.everything().contains("wherefore"));
     }
 }

@@ -33,80 +33,6 @@ impl<F: Future> Future for Steps<F> {
     }
 }
 
-/// No message is lost or duplicated, wherever the move is interrupted. The next move continues and
-/// leaves no orphaned file.
-#[tokio::test]
-async fn move_can_be_interrupted_at_any_step() {
-    for kind in BOTH {
-        let fixture = Fixture::new(kind).await;
-        let mut expected = Vec::new();
-        for owner in [fixture.romeo, fixture.juliet] {
-            expected.push((
-                owner,
-                all(
-                    &*fixture.store,
-                    owner,
-                    &ArchiveFilter::default(),
-                    PageEnd::Oldest,
-                    9_999,
-                )
-                .await,
-            ));
-        }
-        let mut abandoned = 0;
-        // A call that finishes before its first poll is no step, so a busy machine has fewer. Each
-        // count is therefore tried three times.
-        for steps in (3..).map(|attempt| attempt / 3) {
-            // Use a new instance each time, with an empty cache like a new process.
-            let cold = cold(&fixture.store, &fixture.bucket);
-            let mut job_lease = fixture.job_lease();
-            let moving = cold.move_before(&mut job_lease, fixture.now - 60 * DAY, fixture.now);
-            let moved = Steps {
-                future: Box::pin(moving),
-                left: steps,
-            }
-            .await;
-            for (owner, expected) in &expected {
-                for (end, page) in [(PageEnd::Oldest, 300), (PageEnd::Newest, 300)] {
-                    let mut seen = all(&*cold, *owner, &ArchiveFilter::default(), end, page).await;
-                    if end == PageEnd::Newest {
-                        seen.reverse();
-                    }
-                    assert_eq!(&seen, expected, "{kind:?}, after {steps} steps");
-                }
-                let count = cold
-                    .count_archived(*owner, &ArchiveFilter::default(), u64::MAX >> 1)
-                    .await;
-                assert_eq!(
-                    count,
-                    Ok(expected.len() as u64),
-                    "{kind:?}, after {steps} steps"
-                );
-            }
-            match moved {
-                None => abandoned += 1,
-                Some(moved) => {
-                    moved.expect("moves").expect("the lease is free");
-                    break;
-                }
-            }
-        }
-        assert!(abandoned > 10, "{abandoned}");
-        let files = fixture.catalogue().await.len();
-        assert!(files >= 3, "{files}");
-        fixture.clean_up().await;
-        let (objects, known) = fixture.objects().await;
-        assert_eq!(
-            objects, known,
-            "{kind:?}: the bucket and the catalogue differ"
-        );
-        assert_eq!(
-            fixture.cold.verify().await.expect("looks").findings,
-            Vec::<String>::new()
-        );
-    }
-}
-
 /// A node that lost its lease while it was suspended adds nothing to the catalogue.
 #[tokio::test]
 async fn node_without_the_lease_moves_nothing() {
@@ -282,8 +208,7 @@ mod long {
                 .await;
                 for (owner, expected) in &expected {
                     for (end, page) in [(PageEnd::Oldest, 300), (PageEnd::Newest, 300)] {
-                        let mut seen =
-                            all(&*cold, *owner, &ArchiveFilter::default(), end, page).await;
+                        let mut seen = all(&*cold, *owner, &ArchiveFilter::default(), end, page).await;
                         if end == PageEnd::Newest {
                             seen.reverse();
                         }

@@ -108,78 +108,6 @@ async fn read(
     read
 }
 
-#[tokio::test]
-async fn paging_across_files_and_database_gives_the_same_results() {
-    for kind in BOTH {
-        let fixture = Fixture::new(kind).await;
-        let ids = |seen: Vec<Seen>| seen.into_iter().map(|seen| seen.0).collect::<Vec<_>>();
-        let mut expected = Vec::new();
-        for owner in [fixture.romeo, fixture.juliet] {
-            let ids = ids(all(
-                &*fixture.store,
-                owner,
-                &ArchiveFilter::default(),
-                PageEnd::Oldest,
-                9_999,
-            )
-            .await);
-            let mut filters = filters(&ids, fixture.now);
-            // Include full-text search, which the fixture enables for SQLite only.
-            if kind == Kind::Sqlite {
-                for text in ["ONLY", "both 123", "nobody"] {
-                    filters.push(ArchiveFilter {
-                        text: Some(text.to_owned()),
-                        ..ArchiveFilter::default()
-                    });
-                }
-            }
-            expected.push((owner, read(&*fixture.store, owner, &filters).await, filters));
-        }
-        let own = fixture
-            .store
-            .count_archived(fixture.romeo, &ArchiveFilter::default(), 9_999)
-            .await
-            .expect("counts");
-        assert_eq!(own, MESSAGES);
-
-        let moved = fixture.move_older(60).await;
-        assert!(moved.files >= 3, "{moved:?}");
-        assert!(
-            moved.messages >= 480 && moved.messages < MESSAGES,
-            "{moved:?}"
-        );
-        // The moved messages have left the database.
-        let own = fixture
-            .store
-            .count_archived(fixture.romeo, &ArchiveFilter::default(), 9_999)
-            .await
-            .expect("counts");
-        assert_eq!(own + moved.messages, MESSAGES, "{kind:?}");
-        for (owner, expected, filters) in &expected {
-            assert_eq!(
-                &read(&*fixture.cold, *owner, filters).await,
-                expected,
-                "{kind:?}"
-            );
-        }
-        // A second run moves nothing.
-        assert_eq!(fixture.move_older(60).await.files, 0);
-        assert_eq!(
-            fixture.cold.verify().await.expect("looks").findings,
-            Vec::<String>::new()
-        );
-        assert_eq!(
-            fixture
-                .store
-                .verify_archives()
-                .await
-                .expect("looks")
-                .faults(),
-            0
-        );
-    }
-}
-
 /// Offline messages stay queued, and an entry that is in a file is not archived a second time.
 #[tokio::test]
 async fn offline_messages_stay_queued_after_a_move() {
@@ -306,4 +234,80 @@ async fn database_copy_includes_the_catalogue() {
         copied.verify().await.expect("looks").findings,
         Vec::<String>::new()
     );
+}
+
+mod long {
+    use super::*;
+
+    #[tokio::test]
+    async fn paging_across_files_and_database_gives_the_same_results() {
+        for kind in BOTH {
+            let fixture = Fixture::new(kind).await;
+            let ids = |seen: Vec<Seen>| seen.into_iter().map(|seen| seen.0).collect::<Vec<_>>();
+            let mut expected = Vec::new();
+            for owner in [fixture.romeo, fixture.juliet] {
+                let ids = ids(all(
+                    &*fixture.store,
+                    owner,
+                    &ArchiveFilter::default(),
+                    PageEnd::Oldest,
+                    9_999,
+                )
+                .await);
+                let mut filters = filters(&ids, fixture.now);
+                // Include full-text search, which the fixture enables for SQLite only.
+                if kind == Kind::Sqlite {
+                    for text in ["ONLY", "both 123", "nobody"] {
+                        filters.push(ArchiveFilter {
+                            text: Some(text.to_owned()),
+                            ..ArchiveFilter::default()
+                        });
+                    }
+                }
+                expected.push((owner, read(&*fixture.store, owner, &filters).await, filters));
+            }
+            let own = fixture
+                .store
+                .count_archived(fixture.romeo, &ArchiveFilter::default(), 9_999)
+                .await
+                .expect("counts");
+            assert_eq!(own, MESSAGES);
+
+            let moved = fixture.move_older(60).await;
+            assert!(moved.files >= 3, "{moved:?}");
+            assert!(
+                moved.messages >= 480 && moved.messages < MESSAGES,
+                "{moved:?}"
+            );
+            // The moved messages have left the database.
+            let own = fixture
+                .store
+                .count_archived(fixture.romeo, &ArchiveFilter::default(), 9_999)
+                .await
+                .expect("counts");
+            assert_eq!(own + moved.messages, MESSAGES, "{kind:?}");
+            for (owner, expected, filters) in &expected {
+                assert_eq!(
+                    &read(&*fixture.cold, *owner, filters).await,
+                    expected,
+                    "{kind:?}"
+                );
+            }
+            // A second run moves nothing.
+            assert_eq!(fixture.move_older(60).await.files, 0);
+            assert_eq!(
+                fixture.cold.verify().await.expect("looks").findings,
+                Vec::<String>::new()
+            );
+            assert_eq!(
+                fixture
+                    .store
+                    .verify_archives()
+                    .await
+                    .expect("looks")
+                    .faults(),
+                0
+            );
+        }
+    }
 }

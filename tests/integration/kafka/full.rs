@@ -60,31 +60,6 @@ fn assert_error_names_broker(server: &ProcessServer, kafka: &KafkaServer) {
     });
 }
 
-/// An account's events from before its deletion are still published, and then leave the outbox.
-#[tokio::test(flavor = "multi_thread")]
-async fn events_of_a_deleted_account_are_still_published() {
-    let _permit = acquire_permit().await;
-    let (kafka, server, mut romeo, mut juliet) = alone("drop");
-    romeo.send(&message(0));
-    juliet.read_until("<body>0 ");
-    server
-        .ctl(&["account", "removeUser", "--user", "romeo@localhost"])
-        .done();
-    let waiting = until(&server, "kept", |status| status["rows"].as_u64() >= Some(4));
-    assert_eq!(waiting["dropped"], 0);
-    kafka.control("start");
-    kafka.create_topics(&TOPICS).await;
-    drained(&server);
-    assert_eq!(events(&kafka, ACCEPTED).len(), 1);
-    let own = events(&kafka, ACCOUNT)
-        .into_iter()
-        .filter(|(key, _)| key == "romeo@localhost");
-    let actions: Vec<String> = own
-        .filter_map(|(_, event)| Some(event["action"].as_str()?.to_owned()))
-        .collect();
-    assert_eq!(actions, ["created", "removed"]);
-}
-
 mod long {
     use super::*;
 
@@ -197,5 +172,30 @@ mod long {
             .map(|(_, event)| number(&body(event)))
             .collect();
         assert_eq!(found, saved, "exactly the saved messages are published");
+    }
+
+    /// An account's events from before its deletion are still published, and then leave the outbox.
+    #[tokio::test(flavor = "multi_thread")]
+    async fn events_of_a_deleted_account_are_still_published() {
+        let _permit = acquire_permit().await;
+        let (kafka, server, mut romeo, mut juliet) = alone("drop");
+        romeo.send(&message(0));
+        juliet.read_until("<body>0 ");
+        server
+            .ctl(&["account", "removeUser", "--user", "romeo@localhost"])
+            .done();
+        let waiting = until(&server, "kept", |status| status["rows"].as_u64() >= Some(4));
+        assert_eq!(waiting["dropped"], 0);
+        kafka.control("start");
+        kafka.create_topics(&TOPICS).await;
+        drained(&server);
+        assert_eq!(events(&kafka, ACCEPTED).len(), 1);
+        let own = events(&kafka, ACCOUNT)
+            .into_iter()
+            .filter(|(key, _)| key == "romeo@localhost");
+        let actions: Vec<String> = own
+            .filter_map(|(_, event)| Some(event["action"].as_str()?.to_owned()))
+            .collect();
+        assert_eq!(actions, ["created", "removed"]);
     }
 }

@@ -104,134 +104,6 @@ fn until(server: &ProcessServer, mut is_so: impl FnMut() -> bool) {
     block_until!(Duration::from_mins(1), is_so(), "{}", server.log());
 }
 
-#[test]
-fn a_presigned_url_has_the_session_token_and_does_not_outlive_it() {
-    let (endpoint, _) = lenient_s3();
-    let aws = CredentialServices::start(session("ONE", 120));
-    let server = start(
-        &endpoint,
-        "files",
-        &aws.instance(),
-        &[DIRECT, CLIENT_ENDPOINT],
-    );
-    server.account("juliet");
-    let url = put_url(&mut BlockingClient::login(
-        server.client_port(),
-        "juliet",
-        "balcony",
-    ));
-    assert_eq!(
-        parameter(&url, "X-Amz-Security-Token"),
-        Some("token%2BONE%2F%3D")
-    );
-    assert!(
-        is_presigned(
-            "PUT",
-            &url,
-            "content-length:6\nhost:localhost:9\n",
-            None,
-            "secret-ONE"
-        ),
-        "{url}"
-    );
-    let seconds: u64 = parameter(&url, "X-Amz-Expires")
-        .and_then(|text| text.parse().ok())
-        .expect("a lifetime");
-    assert!((60..=120).contains(&seconds), "{url}");
-    assert!(
-        server.log().contains("presigned S3 URLs expire early"),
-        "{}",
-        server.log()
-    );
-    let found = finding(&server, "s3 credentials");
-    assert!(
-        found.starts_with("warning ") && found.contains("expire before their slots"),
-        "{found}"
-    );
-}
-
-#[test]
-fn the_environment_supplies_region_and_token_only_without_configured_keys() {
-    let (endpoint, last) = lenient_s3();
-    let mut aws = environment("ASIAENV", "secret-of-the-environment");
-    aws.extend([
-        ("AWS_SESSION_TOKEN", "session".to_owned()),
-        ("AWS_REGION", "eu-north-1".to_owned()),
-    ]);
-    let keys = [
-        ("MEERKAT__STORAGE__S3__ACCESS_KEY", "OWN"),
-        ("MEERKAT__STORAGE__S3__SECRET_KEY", "own-secret"),
-    ];
-    for (more, key, region, token) in [
-        (&[][..], "ASIAENV", "eu-north-1", "session"),
-        (
-            &[("MEERKAT__STORAGE__S3__REGION", "sa-east-1")][..],
-            "ASIAENV",
-            "sa-east-1",
-            "session",
-        ),
-        (&keys[..], "OWN", "us-east-1", ""),
-    ] {
-        start(&endpoint, "files", &aws, more)
-            .ctl(&["upload", "test"])
-            .done();
-        let last = last.lock().clone();
-        assert!(
-            last.contains(&format!("Credential={key}/"))
-                && last.contains(&format!("/{region}/s3/")),
-            "{last}"
-        );
-        assert!(last.ends_with(&format!(" {token}")), "{last}");
-    }
-}
-
-/// EC2 serves them during an outage, and AWS still accepts them.
-#[test]
-fn expired_instance_credentials_are_used() {
-    let (endpoint, _) = lenient_s3();
-    let services = CredentialServices::start(session("ONE", 0));
-    let server = start(&endpoint, "files", &services.instance(), &[]);
-    server.ctl(&["upload", "test"]).done();
-}
-
-#[test]
-fn missing_credentials_are_explained() {
-    let (endpoint, _) = lenient_s3();
-    let folder = tempfile::TempDir::new().expect("a directory");
-    let denying = CredentialServices::start(None);
-    let working = CredentialServices::start(session("ONE", 3600));
-    let broken_token = (
-        "AWS_CONTAINER_AUTHORIZATION_TOKEN",
-        format!("{WORKLOAD_TOKEN}\n"),
-    );
-    for (variables, words) in [
-        (
-            Vec::new(),
-            ["no AWS credentials were found", "AWS_EC2_METADATA_DISABLED"],
-        ),
-        // A role that fails must not be replaced by the machine's.
-        (
-            [denying.web_identity(folder.path()), working.instance()].concat(),
-            ["web identity role", "AccessDenied"],
-        ),
-        (
-            [working.ecs(), vec![broken_token]].concat(),
-            ["container credentials", "line break"],
-        ),
-    ] {
-        let server = start(&endpoint, "files", &variables, &[]);
-        let refused = server.ctl(&["upload", "test"]).refused();
-        let found = finding(&server, "s3 credentials");
-        assert!(found.starts_with("FAILED "), "{found}");
-        for text in [refused, found, server.log()] {
-            assert!(
-                words.iter().all(|word| text.contains(word)) && !text.contains(WORKLOAD_TOKEN),
-                "{text}"
-            );
-        }
-    }
-}
-
 mod long {
     use super::*;
 
@@ -326,5 +198,133 @@ mod long {
         aws.issue(session("THREE", 3600));
         until(&server, || server.ctl(&["upload", "test"]).code == 0);
         assert!(signs_as("THREE"));
+    }
+
+    #[test]
+    fn a_presigned_url_has_the_session_token_and_does_not_outlive_it() {
+        let (endpoint, _) = lenient_s3();
+        let aws = CredentialServices::start(session("ONE", 120));
+        let server = start(
+            &endpoint,
+            "files",
+            &aws.instance(),
+            &[DIRECT, CLIENT_ENDPOINT],
+        );
+        server.account("juliet");
+        let url = put_url(&mut BlockingClient::login(
+            server.client_port(),
+            "juliet",
+            "balcony",
+        ));
+        assert_eq!(
+            parameter(&url, "X-Amz-Security-Token"),
+            Some("token%2BONE%2F%3D")
+        );
+        assert!(
+            is_presigned(
+                "PUT",
+                &url,
+                "content-length:6\nhost:localhost:9\n",
+                None,
+                "secret-ONE"
+            ),
+            "{url}"
+        );
+        let seconds: u64 = parameter(&url, "X-Amz-Expires")
+            .and_then(|text| text.parse().ok())
+            .expect("a lifetime");
+        assert!((60..=120).contains(&seconds), "{url}");
+        assert!(
+            server.log().contains("presigned S3 URLs expire early"),
+            "{}",
+            server.log()
+        );
+        let found = finding(&server, "s3 credentials");
+        assert!(
+            found.starts_with("warning ") && found.contains("expire before their slots"),
+            "{found}"
+        );
+    }
+
+    #[test]
+    fn the_environment_supplies_region_and_token_only_without_configured_keys() {
+        let (endpoint, last) = lenient_s3();
+        let mut aws = environment("ASIAENV", "secret-of-the-environment");
+        aws.extend([
+            ("AWS_SESSION_TOKEN", "session".to_owned()),
+            ("AWS_REGION", "eu-north-1".to_owned()),
+        ]);
+        let keys = [
+            ("MEERKAT__STORAGE__S3__ACCESS_KEY", "OWN"),
+            ("MEERKAT__STORAGE__S3__SECRET_KEY", "own-secret"),
+        ];
+        for (more, key, region, token) in [
+            (&[][..], "ASIAENV", "eu-north-1", "session"),
+            (
+                &[("MEERKAT__STORAGE__S3__REGION", "sa-east-1")][..],
+                "ASIAENV",
+                "sa-east-1",
+                "session",
+            ),
+            (&keys[..], "OWN", "us-east-1", ""),
+        ] {
+            start(&endpoint, "files", &aws, more)
+                .ctl(&["upload", "test"])
+                .done();
+            let last = last.lock().clone();
+            assert!(
+                last.contains(&format!("Credential={key}/"))
+                    && last.contains(&format!("/{region}/s3/")),
+                "{last}"
+            );
+            assert!(last.ends_with(&format!(" {token}")), "{last}");
+        }
+    }
+
+    /// EC2 serves them during an outage, and AWS still accepts them.
+    #[test]
+    fn expired_instance_credentials_are_used() {
+        let (endpoint, _) = lenient_s3();
+        let services = CredentialServices::start(session("ONE", 0));
+        let server = start(&endpoint, "files", &services.instance(), &[]);
+        server.ctl(&["upload", "test"]).done();
+    }
+
+    #[test]
+    fn missing_credentials_are_explained() {
+        let (endpoint, _) = lenient_s3();
+        let folder = tempfile::TempDir::new().expect("a directory");
+        let denying = CredentialServices::start(None);
+        let working = CredentialServices::start(session("ONE", 3600));
+        let broken_token = (
+            "AWS_CONTAINER_AUTHORIZATION_TOKEN",
+            format!("{WORKLOAD_TOKEN}\n"),
+        );
+        for (variables, words) in [
+            (
+                Vec::new(),
+                ["no AWS credentials were found", "AWS_EC2_METADATA_DISABLED"],
+            ),
+            // A role that fails must not be replaced by the machine's.
+            (
+                [denying.web_identity(folder.path()), working.instance()].concat(),
+                ["web identity role", "AccessDenied"],
+            ),
+            (
+                [working.ecs(), vec![broken_token]].concat(),
+                ["container credentials", "line break"],
+            ),
+        ] {
+            let server = start(&endpoint, "files", &variables, &[]);
+            let refused = server.ctl(&["upload", "test"]).refused();
+            let found = finding(&server, "s3 credentials");
+            assert!(found.starts_with("FAILED "), "{found}");
+            for text in [refused, found, server.log()] {
+                assert!(
+                    words.iter().all(|word| text.contains(word)) && !text.contains(WORKLOAD_TOKEN),
+                    "{text}"
+                );
+            }
+        }
     }
 }

@@ -286,119 +286,6 @@ fn healthy_deployment_passes() {
     );
 }
 
-#[test]
-fn misconfigured_deployment_reports_every_problem() {
-    let server = ProcessServer::absent();
-    let s2s = free_port();
-    let names = NameServer::start(&[
-        "_xmpp-client._tcp.denied.test. 60 IN SRV 0 0 0 .".to_owned(),
-        "_xmpp-client._tcp.lost.test. 60 IN SRV 0 5 5222 nowhere.test.".to_owned(),
-        format!("_xmpp-server._tcp.lost.test. 60 IN SRV 0 5 {s2s} xmpp.test."),
-        "xmpp.test. 60 IN A 127.0.0.1".to_owned(),
-    ]);
-    let taken = TcpListener::bind("127.0.0.1:0").expect("a port");
-    let port = taken.local_addr().expect("bound").port();
-    let folder = server.folder();
-    let (expired, expired_key) = certificate(folder, "expired", &["denied.test"], (2000, 2001));
-    let (other, _) = certificate(folder, "other", &["lost.test"], (2000, 4000));
-    let postgres = PostgresServer::start("");
-    let file = server.file(
-        "meerkat.toml",
-        &format!(
-            "[general]\nhosts = [\"denied.test\", \"lost.test\", \"absent.test\"]\nname_servers = [\"{}\"]\n\
-             [[listen.c2s]]\nip = \"127.0.0.1\"\nport = {port}\n\
-             [[listen.s2s]]\nport = {s2s}\n[[listen.component]]\nport = 0\n[[listen.admin]]\nport = 0\n\
-             [[listen.http]]\nport = 0\n[[listen.metrics]]\nip = \"127.0.0.1\"\nport = 0\n\
-             [[tls.certificates]]\ncertificate = {expired:?}\nkey = {expired_key:?}\n\
-             [[tls.certificates]]\ncertificate = {other:?}\nkey = {expired_key:?}\n\
-             [storage]\nmain = \"postgres\"\n\
-             [storage.postgres]\nurl = \"postgres://meerkat:wrong@127.0.0.1:{}/postgres\"\n",
-            names.address(),
-            postgres.port()
-        ),
-    );
-    let config = file.to_str().expect("UTF-8");
-    let output = doctor(&server, &[], &["--config", config, "--json"]);
-    let report = json(&output);
-    assert_eq!(output.code, 1);
-    expect(
-        &report,
-        "dns denied.test",
-        "failed _xmpp-client._tcp.denied.test declares the service unavailable",
-    );
-    expect(
-        &report,
-        "dns lost.test",
-        "failed clients are sent to nowhere.test:5222, and nowhere.test has no address",
-    );
-    expect(
-        &report,
-        "dns lost.test",
-        &format!("ok other servers are sent to xmpp.test:{s2s}"),
-    );
-    expect(
-        &report,
-        "dns absent.test",
-        "warning other servers cannot find this domain",
-    );
-    expect(
-        &report,
-        "dns absent.test",
-        "failed clients cannot find this domain: it has no SRV record and no address",
-    );
-    expect(&report, "certificate", "expired.crt (denied.test) expired");
-    expect(&report, "certificate", "failed tls.certificates[1].key: ");
-    expect(
-        &report,
-        "certificate absent.test",
-        "failed no certificate covers this domain",
-    );
-    expect(
-        &report,
-        &format!("c2s 127.0.0.1:{port}"),
-        "failed Address already in use",
-    );
-    let location = format!(
-        "failed the database postgres at 127.0.0.1:{} (storage.postgres.url) cannot be used",
-        postgres.port()
-    );
-    expect(&report, "postgres", &location);
-    expect(&report, "postgres", "check the URL's user and password");
-    assert!(
-        !output.out.contains("wrong@"),
-        "a password is shown: {}",
-        output.out
-    );
-
-    // An invalid configuration: each error is reported with its location.
-    server.file(
-        "meerkat.toml",
-        "[general]\nhost = []\n[storage.postgres]\nurl = \"postgres://meerkat:meerkat@db.test/meerkat\"\n",
-    );
-    let output = doctor(&server, &[], &["--config", config]);
-    assert_eq!(output.code, 1);
-    assert!(
-        output
-            .out
-            .contains("meerkat.toml:2: general.host: unknown key"),
-        "{}",
-        output.out
-    );
-    assert!(
-        output
-            .out
-            .contains("meerkat.toml:4: storage.postgres.url: has a well-known password"),
-        "{}",
-        output.out
-    );
-    let allowed = doctor(
-        &server,
-        &[("MEERKAT__GENERAL__ENVIRONMENT", "development")],
-        &["--config", config],
-    );
-    assert!(!allowed.out.contains("has a well-known"), "{}", allowed.out);
-}
-
 /// `meerkat --check` rejects a well-known password, except in development or for a loopback
 /// address.
 #[test]
@@ -431,5 +318,122 @@ fn well_known_password_is_rejected() {
         command.arg("--check");
         let output = run(command, "");
         assert_eq!((output.code, output.error.as_str()), (0, ""));
+    }
+}
+
+mod long {
+    use super::*;
+
+    #[test]
+    fn misconfigured_deployment_reports_every_problem() {
+        let server = ProcessServer::absent();
+        let s2s = free_port();
+        let names = NameServer::start(&[
+            "_xmpp-client._tcp.denied.test. 60 IN SRV 0 0 0 .".to_owned(),
+            "_xmpp-client._tcp.lost.test. 60 IN SRV 0 5 5222 nowhere.test.".to_owned(),
+            format!("_xmpp-server._tcp.lost.test. 60 IN SRV 0 5 {s2s} xmpp.test."),
+            "xmpp.test. 60 IN A 127.0.0.1".to_owned(),
+        ]);
+        let taken = TcpListener::bind("127.0.0.1:0").expect("a port");
+        let port = taken.local_addr().expect("bound").port();
+        let folder = server.folder();
+        let (expired, expired_key) = certificate(folder, "expired", &["denied.test"], (2000, 2001));
+        let (other, _) = certificate(folder, "other", &["lost.test"], (2000, 4000));
+        let postgres = PostgresServer::start("");
+        let file = server.file(
+            "meerkat.toml",
+            &format!(
+                "[general]\nhosts = [\"denied.test\", \"lost.test\", \"absent.test\"]\nname_servers = [\"{}\"]\n\
+                 [[listen.c2s]]\nip = \"127.0.0.1\"\nport = {port}\n\
+                 [[listen.s2s]]\nport = {s2s}\n[[listen.component]]\nport = 0\n[[listen.admin]]\nport = 0\n\
+                 [[listen.http]]\nport = 0\n[[listen.metrics]]\nip = \"127.0.0.1\"\nport = 0\n\
+                 [[tls.certificates]]\ncertificate = {expired:?}\nkey = {expired_key:?}\n\
+                 [[tls.certificates]]\ncertificate = {other:?}\nkey = {expired_key:?}\n\
+                 [storage]\nmain = \"postgres\"\n\
+                 [storage.postgres]\nurl = \"postgres://meerkat:wrong@127.0.0.1:{}/postgres\"\n",
+                names.address(),
+                postgres.port()
+            ),
+        );
+        let config = file.to_str().expect("UTF-8");
+        let output = doctor(&server, &[], &["--config", config, "--json"]);
+        let report = json(&output);
+        assert_eq!(output.code, 1);
+        expect(
+            &report,
+            "dns denied.test",
+            "failed _xmpp-client._tcp.denied.test declares the service unavailable",
+        );
+        expect(
+            &report,
+            "dns lost.test",
+            "failed clients are sent to nowhere.test:5222, and nowhere.test has no address",
+        );
+        expect(
+            &report,
+            "dns lost.test",
+            &format!("ok other servers are sent to xmpp.test:{s2s}"),
+        );
+        expect(
+            &report,
+            "dns absent.test",
+            "warning other servers cannot find this domain",
+        );
+        expect(
+            &report,
+            "dns absent.test",
+            "failed clients cannot find this domain: it has no SRV record and no address",
+        );
+        expect(&report, "certificate", "expired.crt (denied.test) expired");
+        expect(&report, "certificate", "failed tls.certificates[1].key: ");
+        expect(
+            &report,
+            "certificate absent.test",
+            "failed no certificate covers this domain",
+        );
+        expect(
+            &report,
+            &format!("c2s 127.0.0.1:{port}"),
+            "failed Address already in use",
+        );
+        let location = format!(
+            "failed the database postgres at 127.0.0.1:{} (storage.postgres.url) cannot be used",
+            postgres.port()
+        );
+        expect(&report, "postgres", &location);
+        expect(&report, "postgres", "check the URL's user and password");
+        assert!(
+            !output.out.contains("wrong@"),
+            "a password is shown: {}",
+            output.out
+        );
+
+        // An invalid configuration: each error is reported with its location.
+        server.file(
+            "meerkat.toml",
+            "[general]\nhost = []\n[storage.postgres]\nurl = \"postgres://meerkat:meerkat@db.test/meerkat\"\n",
+        );
+        let output = doctor(&server, &[], &["--config", config]);
+        assert_eq!(output.code, 1);
+        assert!(
+            output
+                .out
+                .contains("meerkat.toml:2: general.host: unknown key"),
+            "{}",
+            output.out
+        );
+        assert!(
+            output
+                .out
+                .contains("meerkat.toml:4: storage.postgres.url: has a well-known password"),
+            "{}",
+            output.out
+        );
+        let allowed = doctor(
+            &server,
+            &[("MEERKAT__GENERAL__ENVIRONMENT", "development")],
+            &["--config", config],
+        );
+        assert!(!allowed.out.contains("has a well-known"), "{}", allowed.out);
     }
 }

@@ -137,23 +137,6 @@ fn unreadable_file_imports_nothing() {
     );
 }
 
-/// The file needs many requests, and line numbers continue across them. One row exceeds the size
-/// limit of a request.
-#[test]
-fn large_file_is_imported_in_batches() {
-    let server = ProcessServer::start();
-    let good = |number: usize| format!("user{number}@localhost,{}\n", "long".repeat(40));
-    let mut csv: String = (1..=200).map(good).collect();
-    csv.push_str("bad\n");
-    csv.push_str(&format!("giant@localhost,{}\n", "x".repeat(1 << 20)));
-    csv.push_str("last@localhost,x\n");
-    let output = server.ctl_with_input(&["account", "importUsers"], &csv);
-    assert_eq!(output.out, "201 accounts were created\n");
-    let refused = "line 201: a row is jid,password or user,domain,password; this one has 1 fields\n\
-                   line 202: this row is too long\n2 lines were rejected\n";
-    assert_eq!(output.error, refused);
-}
-
 #[test]
 fn progress_bar_is_drawn_only_on_a_terminal() {
     let server = ProcessServer::start();
@@ -183,53 +166,6 @@ fn progress_bar_is_drawn_only_on_a_terminal() {
         seen.contains(r#""created":1"#) && !seen.contains('%'),
         "{seen:?}"
     );
-}
-
-/// Half of the accounts have SCRAM credentials, under MongooseIM's column names, and half have
-/// passwords. A second import skips the accounts that already exist.
-#[test]
-fn hundreds_of_accounts_are_imported_with_credentials_or_passwords() {
-    let server = ProcessServer::start();
-    let keys: Vec<String> = ScramHash::ALL.into_iter().map(mongoose).collect();
-    let row = |number: usize| match number % 2 {
-        0 => format!(
-            "user{number},localhost,,\"==MULTI_SCRAM==,4096,{}\"\n",
-            keys.join(",")
-        ),
-        _ => format!("user{number},localhost,secret,\n"),
-    };
-    let names = "username,server,password,pass_details\n";
-    let list = |count| {
-        (0..count)
-            .map(row)
-            .fold(names.to_owned(), |list, row| list + &row)
-    };
-    let import = ["account", "importUsers"];
-    assert_eq!(
-        server.ctl_with_input(&import, &list(100)).done(),
-        "100 accounts were created\n"
-    );
-
-    let output = server.ctl_with_input(&import, &list(400));
-    assert_eq!(
-        (output.code, output.out.as_str()),
-        (1, "300 accounts were created\n")
-    );
-    let refused: Vec<&str> = output.error.lines().collect();
-    assert_eq!(refused.len(), 101);
-    for (number, line) in refused[..100].iter().enumerate() {
-        assert_eq!(
-            *line,
-            format!(
-                "line {}: the account user{number}@localhost exists already",
-                number + 2
-            )
-        );
-    }
-    assert_eq!(refused[100], "100 lines were rejected");
-    for name in ["user0", "user1", "user398", "user399"] {
-        BlockingClient::login(server.client_port(), name, "somewhere");
-    }
 }
 
 /// Returns the SCRAM credentials for the password of `BlockingClient::login`, in MongooseIM's format.
@@ -312,5 +248,73 @@ fn white_space_never_enters_a_password_silently() {
         server
             .ctl_with_input(&check, &format!("{password}\n"))
             .done();
+    }
+}
+
+mod long {
+    use super::*;
+
+    /// The file needs many requests, and line numbers continue across them. One row exceeds the size
+    /// limit of a request.
+    #[test]
+    fn large_file_is_imported_in_batches() {
+        let server = ProcessServer::start();
+        let good = |number: usize| format!("user{number}@localhost,{}\n", "long".repeat(40));
+        let mut csv: String = (1..=200).map(good).collect();
+        csv.push_str("bad\n");
+        csv.push_str(&format!("giant@localhost,{}\n", "x".repeat(1 << 20)));
+        csv.push_str("last@localhost,x\n");
+        let output = server.ctl_with_input(&["account", "importUsers"], &csv);
+        assert_eq!(output.out, "201 accounts were created\n");
+        let refused = "line 201: a row is jid,password or user,domain,password; this one has 1 fields\n\
+                       line 202: this row is too long\n2 lines were rejected\n";
+        assert_eq!(output.error, refused);
+    }
+
+    /// Half of the accounts have SCRAM credentials, under MongooseIM's column names, and half have
+    /// passwords. A second import skips the accounts that already exist.
+    #[test]
+    fn hundreds_of_accounts_are_imported_with_credentials_or_passwords() {
+        let server = ProcessServer::start();
+        let keys: Vec<String> = ScramHash::ALL.into_iter().map(mongoose).collect();
+        let row = |number: usize| match number % 2 {
+            0 => format!(
+                "user{number},localhost,,\"==MULTI_SCRAM==,4096,{}\"\n",
+                keys.join(",")
+            ),
+            _ => format!("user{number},localhost,secret,\n"),
+        };
+        let names = "username,server,password,pass_details\n";
+        let list = |count| {
+            (0..count)
+                .map(row)
+                .fold(names.to_owned(), |list, row| list + &row)
+        };
+        let import = ["account", "importUsers"];
+        assert_eq!(
+            server.ctl_with_input(&import, &list(100)).done(),
+            "100 accounts were created\n"
+        );
+
+        let output = server.ctl_with_input(&import, &list(400));
+        assert_eq!(
+            (output.code, output.out.as_str()),
+            (1, "300 accounts were created\n")
+        );
+        let refused: Vec<&str> = output.error.lines().collect();
+        assert_eq!(refused.len(), 101);
+        for (number, line) in refused[..100].iter().enumerate() {
+            assert_eq!(
+                *line,
+                format!(
+                    "line {}: the account user{number}@localhost exists already",
+                    number + 2
+                )
+            );
+        }
+        assert_eq!(refused[100], "100 lines were rejected");
+        for name in ["user0", "user1", "user398", "user399"] {
+            BlockingClient::login(server.client_port(), name, "somewhere");
+        }
     }
 }

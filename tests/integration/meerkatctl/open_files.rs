@@ -60,25 +60,6 @@ fn set_limits(server: &ProcessServer, limits: &str) {
 }
 
 #[test]
-fn the_soft_limit_is_raised_to_the_hard_one() {
-    let server = start("64:1024", &[("MEERKAT__LIMITS__CONNECTIONS", "500")]);
-    let address = server.client_port();
-    let _clients: Vec<BlockingClient> = (0..100)
-        .map(|_| BlockingClient::connected(address, "localhost"))
-        .collect();
-    let log = server.log();
-    assert!(
-        log.contains("raised the open-file limit") && !log.contains("limit is too low"),
-        "{log}"
-    );
-    let report = server.ctl(&["doctor"]).out;
-    assert!(
-        report.contains("this server can open 1024 files"),
-        "{report}"
-    );
-}
-
-#[test]
 fn a_full_server_refuses_connections_and_answers_probes() {
     let server = start("128:128", &[]);
     assert!(
@@ -162,4 +143,27 @@ fn a_listener_recovers_when_no_descriptor_was_left() {
         "{}",
         server.log()
     );
+}
+
+mod long {
+    use super::*;
+
+    #[test]
+    fn the_soft_limit_is_raised_to_the_hard_one() {
+        let server = start("64:1024", &[("MEERKAT__LIMITS__CONNECTIONS", "500")]);
+        let address = server.client_port();
+        let _clients: Vec<BlockingClient> = (0..100)
+            .map(|_| BlockingClient::connected(address, "localhost"))
+            .collect();
+        let log = server.log();
+        assert!(
+            log.contains("raised the open-file limit") && !log.contains("limit is too low"),
+            "{log}"
+        );
+        let report = server.ctl(&["doctor"]).out;
+        assert!(
+            report.contains("this server can open 1024 files"),
+            "{report}"
+        );
+    }
 }

@@ -19,48 +19,6 @@ const PORT_TAKEN: [&str; 5] = [
 const METRICS_PORT: &str = "MEERKAT__LISTEN__METRICS__0__PORT";
 
 #[test]
-fn only_a_configured_metrics_port_has_to_be_free() {
-    for variables in [&[][..], &[("MEERKAT__LISTEN__METRICS__0__IP", "127.0.0.1")]] {
-        let mut server = ProcessServer::absent();
-        let mut command = server.wrapped(&PORT_TAKEN, variables);
-        command.env_remove(METRICS_PORT);
-        server.spawn(command);
-        server.started();
-        let log = server.log();
-        assert_eq!(
-            log.matches(":9100 (listen.metrics[0].port)").count(),
-            1,
-            "{log}"
-        );
-        let report = server.ctl(&["doctor"]).out;
-        assert!(
-            report.contains("the default port was in use at start-up"),
-            "{report}"
-        );
-    }
-    let server = ProcessServer::absent();
-    let mut doctor = Command::new(PORT_TAKEN[0]);
-    doctor
-        .args(&PORT_TAKEN[1..])
-        .arg(&binaries().tool)
-        .args(["doctor", "--data"])
-        .arg(server.data());
-    let report = run(doctor, "").out;
-    assert!(
-        report
-            .lines()
-            .any(|line| line.starts_with("warning  metrics [::]:9100")),
-        "{report}"
-    );
-    let output = run(server.wrapped(&PORT_TAKEN, &[(METRICS_PORT, "9100")]), "");
-    assert!(
-        output.code == 1 && output.error.contains("cannot listen on [::]:9100"),
-        "{}",
-        output.error
-    );
-}
-
-#[test]
 fn a_permission_error_names_the_owner_and_the_user() {
     let server = ProcessServer::absent();
     fs::set_permissions(server.folder(), Permissions::from_mode(0o755)).expect("our directory");
@@ -167,43 +125,6 @@ fn check_reports_unreadable_files_and_prints_a_summary_on_a_terminal() {
 }
 
 #[test]
-fn the_first_lines_advise_an_account_only_where_one_can_be_created() {
-    let log = |hosts| {
-        ProcessServer::start_with(&[
-            ("MEERKAT__GENERAL__HOSTS", hosts),
-            ("MEERKAT__DOMAIN__0__NAME", "guests.example.org"),
-            ("MEERKAT__DOMAIN__0__AUTH__DIRECTORY", "anonymous"),
-        ])
-        .log()
-    };
-    let both = log("[\"guests.example.org\", \"localhost\"]");
-    assert!(both.contains("registerUser --domain localhost "), "{both}");
-    let guests = log("[\"guests.example.org\"]");
-    assert!(!guests.contains("registerUser"), "{guests}");
-    assert!(guests.contains("anonymously"), "{guests}");
-}
-
-#[test]
-fn the_first_lines_have_the_urls_of_the_domain() {
-    let domain = ("MEERKAT__GENERAL__HOSTS", "[\"example.org\"]");
-    let log = ProcessServer::start_with(&[domain]).log();
-    assert!(log.contains("  HTTP      https://example.org:"), "{log}");
-    assert!(
-        !log.contains("https://localhost") && !log.contains("Ctrl-C") && !log.contains("setup"),
-        "{log}"
-    );
-    let log = ProcessServer::start_with(&[
-        domain,
-        ("MEERKAT__GENERAL__HTTP_URL", "https://chat.example.org"),
-    ])
-    .log();
-    assert!(
-        log.contains("  HTTP      https://chat.example.org/ ("),
-        "{log}"
-    );
-}
-
-#[test]
 fn offline_commands_do_not_change_the_cluster_of_a_starting_server() {
     let mut server = ProcessServer::absent();
     let data = server.data();
@@ -257,5 +178,84 @@ mod long {
         for text in ["another program", "no server is running"] {
             assert!(!report.contains(text), "{report}");
         }
+    }
+
+    #[test]
+    fn only_a_configured_metrics_port_has_to_be_free() {
+        for variables in [&[][..], &[("MEERKAT__LISTEN__METRICS__0__IP", "127.0.0.1")]] {
+            let mut server = ProcessServer::absent();
+            let mut command = server.wrapped(&PORT_TAKEN, variables);
+            command.env_remove(METRICS_PORT);
+            server.spawn(command);
+            server.started();
+            let log = server.log();
+            assert_eq!(
+                log.matches(":9100 (listen.metrics[0].port)").count(),
+                1,
+                "{log}"
+            );
+            let report = server.ctl(&["doctor"]).out;
+            assert!(
+                report.contains("the default port was in use at start-up"),
+                "{report}"
+            );
+        }
+        let server = ProcessServer::absent();
+        let mut doctor = Command::new(PORT_TAKEN[0]);
+        doctor
+            .args(&PORT_TAKEN[1..])
+            .arg(&binaries().tool)
+            .args(["doctor", "--data"])
+            .arg(server.data());
+        let report = run(doctor, "").out;
+        assert!(
+            report
+                .lines()
+                .any(|line| line.starts_with("warning  metrics [::]:9100")),
+            "{report}"
+        );
+        let output = run(server.wrapped(&PORT_TAKEN, &[(METRICS_PORT, "9100")]), "");
+        assert!(
+            output.code == 1 && output.error.contains("cannot listen on [::]:9100"),
+            "{}",
+            output.error
+        );
+    }
+
+    #[test]
+    fn the_first_lines_advise_an_account_only_where_one_can_be_created() {
+        let log = |hosts| {
+            ProcessServer::start_with(&[
+                ("MEERKAT__GENERAL__HOSTS", hosts),
+                ("MEERKAT__DOMAIN__0__NAME", "guests.example.org"),
+                ("MEERKAT__DOMAIN__0__AUTH__DIRECTORY", "anonymous"),
+            ])
+            .log()
+        };
+        let both = log("[\"guests.example.org\", \"localhost\"]");
+        assert!(both.contains("registerUser --domain localhost "), "{both}");
+        let guests = log("[\"guests.example.org\"]");
+        assert!(!guests.contains("registerUser"), "{guests}");
+        assert!(guests.contains("anonymously"), "{guests}");
+    }
+
+    #[test]
+    fn the_first_lines_have_the_urls_of_the_domain() {
+        let domain = ("MEERKAT__GENERAL__HOSTS", "[\"example.org\"]");
+        let log = ProcessServer::start_with(&[domain]).log();
+        assert!(log.contains("  HTTP      https://example.org:"), "{log}");
+        assert!(
+            !log.contains("https://localhost") && !log.contains("Ctrl-C") && !log.contains("setup"),
+            "{log}"
+        );
+        let log = ProcessServer::start_with(&[
+            domain,
+            ("MEERKAT__GENERAL__HTTP_URL", "https://chat.example.org"),
+        ])
+        .log();
+        assert!(
+            log.contains("  HTTP      https://chat.example.org/ ("),
+            "{log}"
+        );
     }
 }

@@ -10,34 +10,6 @@ fn uploads_are_tested_listed_counted_and_removed() {
     go_through(&server, &location.display().to_string(), &|_| {});
 }
 
-#[test]
-fn uploads_in_s3_are_tested_listed_counted_and_removed() {
-    let s3 = S3Server::start();
-    let bucket = s3.bucket();
-    let endpoint = format!("http://127.0.0.1:{}", s3.port());
-    let server = ProcessServer::start_with(&[
-        ("MEERKAT__MODULES__UPLOAD__STORE", "s3"),
-        ("MEERKAT__STORAGE__S3__ENDPOINT", &endpoint),
-        ("MEERKAT__STORAGE__S3__BUCKET", &bucket),
-        ("MEERKAT__STORAGE__S3__ACCESS_KEY", ACCESS_KEY),
-        ("MEERKAT__STORAGE__S3__SECRET_KEY", SECRET_KEY),
-    ]);
-    let location = format!("the bucket {bucket} of S3 at {endpoint} (storage.s3)");
-    go_through(&server, &location, &|files| {
-        assert_eq!(s3.objects(&bucket).len(), files)
-    });
-
-    s3.control("kill");
-    let refused = server.ctl(&["upload", "test"]).refused();
-    for part in [endpoint.as_str(), "storage.s3.endpoint"] {
-        assert!(refused.contains(part), "{part} is not in {refused}");
-    }
-    assert!(
-        !refused.contains(SECRET_KEY) && !server.log().contains(SECRET_KEY),
-        "the secret key is exposed"
-    );
-}
-
 /// Exercises the upload commands. `location` is the expected description of the upload store; `holds`
 /// asserts the number of stored files.
 fn go_through(server: &ProcessServer, location: &str, holds: &dyn Fn(usize)) {
@@ -104,4 +76,36 @@ fn go_through(server: &ProcessServer, location: &str, holds: &dyn Fn(usize)) {
         "there is no account romeo@localhost"
     );
     server.ctl(&["upload", "remove"]).wrong_usage();
+}
+
+mod long {
+    use super::*;
+
+    #[test]
+    fn uploads_in_s3_are_tested_listed_counted_and_removed() {
+        let s3 = S3Server::start();
+        let bucket = s3.bucket();
+        let endpoint = format!("http://127.0.0.1:{}", s3.port());
+        let server = ProcessServer::start_with(&[
+            ("MEERKAT__MODULES__UPLOAD__STORE", "s3"),
+            ("MEERKAT__STORAGE__S3__ENDPOINT", &endpoint),
+            ("MEERKAT__STORAGE__S3__BUCKET", &bucket),
+            ("MEERKAT__STORAGE__S3__ACCESS_KEY", ACCESS_KEY),
+            ("MEERKAT__STORAGE__S3__SECRET_KEY", SECRET_KEY),
+        ]);
+        let location = format!("the bucket {bucket} of S3 at {endpoint} (storage.s3)");
+        go_through(&server, &location, &|files| {
+            assert_eq!(s3.objects(&bucket).len(), files)
+        });
+
+        s3.control("kill");
+        let refused = server.ctl(&["upload", "test"]).refused();
+        for part in [endpoint.as_str(), "storage.s3.endpoint"] {
+            assert!(refused.contains(part), "{part} is not in {refused}");
+        }
+        assert!(
+            !refused.contains(SECRET_KEY) && !server.log().contains(SECRET_KEY),
+            "the secret key is exposed"
+        );
+    }
 }

@@ -73,98 +73,103 @@ async fn one_of_two_concurrent_resumptions_wins() {
     }
 }
 
-/// The others are rejected or, if they arrive just after the first, take the session over, as on a
-/// single node.
-#[tokio::test(start_paused = true)]
-async fn one_of_three_concurrent_resumptions_wins_and_no_message_is_lost() {
-    for lag in 0..9 {
-        let (servers, romeo, id, h) = scene().await;
-        let when = format!("lag {lag}");
-        let tried = tokio::join!(
-            resume_after(&servers, 0, lag % 3, &id, h),
-            resume_after(&servers, 1, lag / 3, &id, h),
-            resume_after(&servers, 2, (lag * 7) % 4, &id, h)
-        );
-        let tried = [tried.0, tried.1, tried.2];
-        for refused in tried.iter().filter_map(|tried| tried.as_ref().err()) {
-            assert!(refused[0].contains("<failed"), "{when}: {refused:?}");
+mod long {
+    use super::*;
+
+    /// The others are rejected or, if they arrive just after the first, take the session over, as on a
+    /// single node.
+    #[tokio::test(start_paused = true)]
+    async fn one_of_three_concurrent_resumptions_wins_and_no_message_is_lost() {
+        for lag in 0..9 {
+            let (servers, romeo, id, h) = scene().await;
+            let when = format!("lag {lag}");
+            let tried = tokio::join!(
+                resume_after(&servers, 0, lag % 3, &id, h),
+                resume_after(&servers, 1, lag / 3, &id, h),
+                resume_after(&servers, 2, (lag * 7) % 4, &id, h)
+            );
+            let tried = [tried.0, tried.1, tried.2];
+            for refused in tried.iter().filter_map(|tried| tried.as_ref().err()) {
+                assert!(refused[0].contains("<failed"), "{when}: {refused:?}");
+            }
+            send(&romeo, 3..5).await;
+            let clients: Vec<Client> = tried.into_iter().flatten().collect();
+            let have = session_holders(clients, &when).await;
+            assert_eq!(have.len(), 1, "{when}");
+            assert_all(&have[0].1, 5, &when);
+            assert_eq!(sessions(&servers, &[0, 1, 2]), 1, "{when}");
+            if lag % 3 == 0 {
+                pause(SETTLED).await;
+                let left: usize = servers
+                    .nodes
+                    .iter()
+                    .map(|node| node.router.local_sessions().len())
+                    .sum();
+                assert_eq!(
+                    left, 2,
+                    "{when}: the other attempts leave no session behind"
+                );
+            }
         }
-        send(&romeo, 3..5).await;
-        let clients: Vec<Client> = tried.into_iter().flatten().collect();
-        let have = session_holders(clients, &when).await;
-        assert_eq!(have.len(), 1, "{when}");
-        assert_all(&have[0].1, 5, &when);
-        assert_eq!(sessions(&servers, &[0, 1, 2]), 1, "{when}");
-        if lag % 3 == 0 {
+    }
+
+    /// The client loses its connection right after `<resumed/>`, while the nodes' session tables still
+    /// differ.
+    #[tokio::test(start_paused = true)]
+    async fn immediate_second_resumption_finds_the_session_on_any_node() {
+        for (first, second) in [(2, 0), (2, 1), (0, 2), (0, 1)] {
+            for lag in [0, 2] {
+                let when = format!("{first}, then {second} after {lag} ms");
+                let (servers, romeo, id, h) = scene().await;
+                let delay = Duration::from_millis(1)..Duration::from_millis(20);
+                servers.cluster.network.set_conditions(NetworkConditions {
+                    delay,
+                    lost_per_mille: 0,
+                });
+                let was = servers
+                    .resume(first, "juliet", &id, h)
+                    .await
+                    .expect("resumed");
+                was.disconnect();
+                send(&romeo, 3..4).await;
+                pause(lag).await;
+                let mut juliet = servers
+                    .resume(second, "juliet", &id, h)
+                    .await
+                    .unwrap_or_else(|refused| panic!("{when}: {refused:?}"));
+                send(&romeo, 4..5).await;
+                pause(4_000).await;
+                assert_all(&bodies(juliet.all().await), 5, &when);
+                assert_eq!(sessions(&servers, &[0, 1, 2]), 1, "{when}");
+            }
+        }
+    }
+
+    /// The login timeout expires during the transfer. The session still arrives, and hibernates.
+    #[tokio::test(start_paused = true)]
+    async fn transfer_completes_after_the_client_has_disconnected() {
+        for early in 0..6 {
+            let servers =
+                Servers::with(3, |config| config.limits.unauthenticated_seconds = 2).await;
+            let (servers, romeo, id, h) = scene_on(servers).await;
+            let begun = Instant::now();
+            let juliet = servers.authenticate(2, "juliet").await;
+            let over = begun + Duration::from_secs(2);
+            tokio::time::sleep_until(over - Duration::from_millis(early)).await;
+            let _ = servers.resume_as(juliet, &id, h).await;
+            send(&romeo, 3..5).await;
+            pause(100).await;
+            let (mut juliet, _) = resume_or_bind(&servers, 0, &id, h).await;
             pause(SETTLED).await;
+            let when = format!("{early} ms");
+            assert_all(&bodies(juliet.all().await), 5, &when);
+            assert_eq!(sessions(&servers, &[0, 1, 2]), 1, "{when}");
             let left: usize = servers
                 .nodes
                 .iter()
                 .map(|node| node.router.local_sessions().len())
                 .sum();
-            assert_eq!(
-                left, 2,
-                "{when}: the other attempts leave no session behind"
-            );
+            assert_eq!(left, 2, "{when}: Romeo's and Juliet's");
         }
-    }
-}
-
-/// The client loses its connection right after `<resumed/>`, while the nodes' session tables still
-/// differ.
-#[tokio::test(start_paused = true)]
-async fn immediate_second_resumption_finds_the_session_on_any_node() {
-    for (first, second) in [(2, 0), (2, 1), (0, 2), (0, 1)] {
-        for lag in [0, 2] {
-            let when = format!("{first}, then {second} after {lag} ms");
-            let (servers, romeo, id, h) = scene().await;
-            let delay = Duration::from_millis(1)..Duration::from_millis(20);
-            servers.cluster.network.set_conditions(NetworkConditions {
-                delay,
-                lost_per_mille: 0,
-            });
-            let was = servers
-                .resume(first, "juliet", &id, h)
-                .await
-                .expect("resumed");
-            was.disconnect();
-            send(&romeo, 3..4).await;
-            pause(lag).await;
-            let mut juliet = servers
-                .resume(second, "juliet", &id, h)
-                .await
-                .unwrap_or_else(|refused| panic!("{when}: {refused:?}"));
-            send(&romeo, 4..5).await;
-            pause(4_000).await;
-            assert_all(&bodies(juliet.all().await), 5, &when);
-            assert_eq!(sessions(&servers, &[0, 1, 2]), 1, "{when}");
-        }
-    }
-}
-
-/// The login timeout expires during the transfer. The session still arrives, and hibernates.
-#[tokio::test(start_paused = true)]
-async fn transfer_completes_after_the_client_has_disconnected() {
-    for early in 0..6 {
-        let servers = Servers::with(3, |config| config.limits.unauthenticated_seconds = 2).await;
-        let (servers, romeo, id, h) = scene_on(servers).await;
-        let begun = Instant::now();
-        let juliet = servers.authenticate(2, "juliet").await;
-        let over = begun + Duration::from_secs(2);
-        tokio::time::sleep_until(over - Duration::from_millis(early)).await;
-        let _ = servers.resume_as(juliet, &id, h).await;
-        send(&romeo, 3..5).await;
-        pause(100).await;
-        let (mut juliet, _) = resume_or_bind(&servers, 0, &id, h).await;
-        pause(SETTLED).await;
-        let when = format!("{early} ms");
-        assert_all(&bodies(juliet.all().await), 5, &when);
-        assert_eq!(sessions(&servers, &[0, 1, 2]), 1, "{when}");
-        let left: usize = servers
-            .nodes
-            .iter()
-            .map(|node| node.router.local_sessions().len())
-            .sum();
-        assert_eq!(left, 2, "{when}: Romeo's and Juliet's");
     }
 }

@@ -262,27 +262,6 @@ async fn member_on_a_new_node_gets_a_message_after_its_link_was_full() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn new_recipient_does_not_prevent_the_catch_up_after_a_full_link() {
-    // The offset decides whether the second lookup precedes the catch-up.
-    for offset in [0, 300, 600] {
-        let servers = Servers::new(3).await;
-        servers.befriend().await;
-        let mut romeo = User::log_in(&servers, 1, "romeo").await;
-        let mut juliet = User::log_in(&servers, 2, "juliet").await;
-        pause(30_000 + offset).await;
-        servers.cluster.network.fill(node_id(1), node_id(2), true);
-        romeo.publish_mood("glad").await;
-        let _phone = User::log_in(&servers, 2, "romeo").await;
-        servers.cluster.network.fill(node_id(1), node_id(2), false);
-        pause(SETTLED).await;
-        let mut received = juliet.received().await;
-        // A catch-up may repeat an item (delivery: item-catch-up).
-        received.dedup();
-        assert_eq!(received, ["glad"], "{offset} ms");
-    }
-}
-
-#[tokio::test(start_paused = true)]
 async fn node_missing_from_the_senders_table_gets_only_what_followed_the_login() {
     let servers = Servers::new(3).await;
     let mut romeo = User::log_in(&servers, 1, "romeo").await;
@@ -522,5 +501,26 @@ mod long {
     #[tokio::test(start_paused = true)]
     async fn only_nodes_with_recipients_get_messages_among_50() {
         assert_targeted(50).await;
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn new_recipient_does_not_prevent_the_catch_up_after_a_full_link() {
+        // The offset decides whether the second lookup precedes the catch-up.
+        for offset in [0, 300, 600] {
+            let servers = Servers::new(3).await;
+            servers.befriend().await;
+            let mut romeo = User::log_in(&servers, 1, "romeo").await;
+            let mut juliet = User::log_in(&servers, 2, "juliet").await;
+            pause(30_000 + offset).await;
+            servers.cluster.network.fill(node_id(1), node_id(2), true);
+            romeo.publish_mood("glad").await;
+            let _phone = User::log_in(&servers, 2, "romeo").await;
+            servers.cluster.network.fill(node_id(1), node_id(2), false);
+            pause(SETTLED).await;
+            let mut received = juliet.received().await;
+            // A catch-up may repeat an item (delivery: item-catch-up).
+            received.dedup();
+            assert_eq!(received, ["glad"], "{offset} ms");
+        }
     }
 }

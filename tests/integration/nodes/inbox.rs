@@ -182,67 +182,6 @@ async fn markers_and_receipts_use_up_no_limit() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_read_continues_behind_more_markers_than_one_request_passes() {
-    let inbox = Inbox::new(1).await;
-    let room = inbox.group().await;
-    for _ in 0..3 {
-        inbox.save(&room, &[(ROMEO, "m", BODY)]).await;
-        inbox.save(&room, &vec![(ROMEO, "c", MARKER); 20_000]).await;
-    }
-    let mut juliet = inbox.device(0, "balcony").await;
-    let query = "<inbox xmlns='urn:xmpp:inbox:1'/>";
-    assert!(juliet.request("get", query).await.is_err());
-    let (reads, unread) = inbox.count_reads(inbox.unread()).await;
-    assert!(unread == 3 && reads < 100, "{unread} unread, {reads} reads");
-    let (reads, unread) = inbox.count_reads(inbox.mark(&room, None)).await;
-    assert!(unread == 0 && reads < 60, "{unread} unread, {reads} reads");
-}
-
-#[tokio::test(start_paused = true)]
-async fn a_first_page_reads_only_its_own_conversations() {
-    for (chats, rooms) in [(600, 0), (0, 100), (300, 20)] {
-        let inbox = Inbox::new(1).await;
-        let mut peers = Vec::new();
-        for _ in 0..rooms {
-            peers.push(inbox.group().await);
-        }
-        peers.extend((0..chats).map(|number| format!("shop{number}@localhost")));
-        peers.sort_by_key(|peer| RemoteJidHash::of(&BareJid::parse(peer).expect("a JID")));
-        for peer in &peers {
-            let from = if peer.starts_with("shop") {
-                peer.as_str()
-            } else {
-                ROMEO
-            };
-            inbox.save(peer, &[(from, "m", BODY); 15]).await;
-        }
-        // A marker does not move a conversation up.
-        for peer in peers
-            .iter()
-            .filter(|peer| !peer.starts_with("shop"))
-            .take(3)
-        {
-            inbox.save(peer, &[(ROMEO, "c", MARKER)]).await;
-        }
-        let (reads, mut listed) = inbox.count_reads(inbox.page(5, Value::Null)).await;
-        // The memory store needs a read for the end of each room's archive.
-        assert!(
-            reads < 60 + rooms,
-            "{reads} reads for {chats} chats and {rooms} rooms"
-        );
-        for limit in [20, 1_000] {
-            let after = listed[listed.len() - 1]["cursor"].clone();
-            listed.extend(inbox.page(limit, after).await);
-        }
-        assert!(listed.iter().all(|one| one["unread"] == 15));
-        let listed = listed
-            .iter()
-            .map(|one| one["with"].as_str().expect("a JID"));
-        assert_eq!(Vec::from_iter(listed.rev()), peers);
-    }
-}
-
-#[tokio::test(start_paused = true)]
 async fn a_device_on_another_node_does_not_move_a_position_back() {
     for is_room in [true, false] {
         let inbox = Inbox::new(2).await;
@@ -266,5 +205,70 @@ async fn a_device_on_another_node_does_not_move_a_position_back() {
         pause(100).await;
         publish(&mut phone, &peer, &ids[2]).await;
         assert_eq!(inbox.unread().await, 1, "{peer}");
+    }
+}
+
+mod long {
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn a_read_continues_behind_more_markers_than_one_request_passes() {
+        let inbox = Inbox::new(1).await;
+        let room = inbox.group().await;
+        for _ in 0..3 {
+            inbox.save(&room, &[(ROMEO, "m", BODY)]).await;
+            inbox.save(&room, &vec![(ROMEO, "c", MARKER); 20_000]).await;
+        }
+        let mut juliet = inbox.device(0, "balcony").await;
+        let query = "<inbox xmlns='urn:xmpp:inbox:1'/>";
+        assert!(juliet.request("get", query).await.is_err());
+        let (reads, unread) = inbox.count_reads(inbox.unread()).await;
+        assert!(unread == 3 && reads < 100, "{unread} unread, {reads} reads");
+        let (reads, unread) = inbox.count_reads(inbox.mark(&room, None)).await;
+        assert!(unread == 0 && reads < 60, "{unread} unread, {reads} reads");
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_first_page_reads_only_its_own_conversations() {
+        for (chats, rooms) in [(600, 0), (0, 100), (300, 20)] {
+            let inbox = Inbox::new(1).await;
+            let mut peers = Vec::new();
+            for _ in 0..rooms {
+                peers.push(inbox.group().await);
+            }
+            peers.extend((0..chats).map(|number| format!("shop{number}@localhost")));
+            peers.sort_by_key(|peer| RemoteJidHash::of(&BareJid::parse(peer).expect("a JID")));
+            for peer in &peers {
+                let from = if peer.starts_with("shop") {
+                    peer.as_str()
+                } else {
+                    ROMEO
+                };
+                inbox.save(peer, &[(from, "m", BODY); 15]).await;
+            }
+            // A marker does not move a conversation up.
+            for peer in peers
+                .iter()
+                .filter(|peer| !peer.starts_with("shop"))
+                .take(3)
+            {
+                inbox.save(peer, &[(ROMEO, "c", MARKER)]).await;
+            }
+            let (reads, mut listed) = inbox.count_reads(inbox.page(5, Value::Null)).await;
+            // The memory store needs a read for the end of each room's archive.
+            assert!(
+                reads < 60 + rooms,
+                "{reads} reads for {chats} chats and {rooms} rooms"
+            );
+            for limit in [20, 1_000] {
+                let after = listed[listed.len() - 1]["cursor"].clone();
+                listed.extend(inbox.page(limit, after).await);
+            }
+            assert!(listed.iter().all(|one| one["unread"] == 15));
+            let listed = listed
+                .iter()
+                .map(|one| one["with"].as_str().expect("a JID"));
+            assert_eq!(Vec::from_iter(listed.rev()), peers);
+        }
     }
 }

@@ -31,32 +31,6 @@ async fn old_node_failure_during_transfer_loses_no_messages() {
     );
 }
 
-#[tokio::test(start_paused = true)]
-async fn new_node_failure_during_transfer_loses_no_messages() {
-    for lag in [0, 1, 2, 3, 4, 6, 8, 12, 20] {
-        let (servers, romeo, id, h) = scene().await;
-        let killed = async {
-            pause(lag).await;
-            servers.kill(2).await;
-            send(&romeo, 3..5).await;
-        };
-        let resumed = tokio::time::timeout(
-            Duration::from_millis(lag + 1),
-            servers.resume(2, "juliet", &id, h),
-        );
-        let (_, ()) = tokio::join!(resumed, killed);
-        // Juliet tries the first node. Her session is either available, in transit, or gone.
-        let (mut juliet, is_resumed) = resume_or_bind(&servers, 0, &id, h).await;
-        pause(SETTLED).await;
-        assert_all(
-            &bodies(juliet.all().await),
-            5,
-            &format!("{lag} ms, resumed: {is_resumed}"),
-        );
-        assert_eq!(sessions(&servers, &[0, 1]), 1);
-    }
-}
-
 /// Pending IQ requests move with the session. The client answers from the new node, or the server
 /// returns an error if that node fails.
 #[tokio::test(start_paused = true)]
@@ -92,5 +66,35 @@ async fn iq_request_is_answered_once_whichever_node_fails() {
             "{dies} dies"
         );
         assert_eq!(romeo.all().await, [""; 0]);
+    }
+}
+
+mod long {
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn new_node_failure_during_transfer_loses_no_messages() {
+        for lag in [0, 1, 2, 3, 4, 6, 8, 12, 20] {
+            let (servers, romeo, id, h) = scene().await;
+            let killed = async {
+                pause(lag).await;
+                servers.kill(2).await;
+                send(&romeo, 3..5).await;
+            };
+            let resumed = tokio::time::timeout(
+                Duration::from_millis(lag + 1),
+                servers.resume(2, "juliet", &id, h),
+            );
+            let (_, ()) = tokio::join!(resumed, killed);
+            // Juliet tries the first node. Her session is either available, in transit, or gone.
+            let (mut juliet, is_resumed) = resume_or_bind(&servers, 0, &id, h).await;
+            pause(SETTLED).await;
+            assert_all(
+                &bodies(juliet.all().await),
+                5,
+                &format!("{lag} ms, resumed: {is_resumed}"),
+            );
+            assert_eq!(sessions(&servers, &[0, 1]), 1);
+        }
     }
 }

@@ -79,42 +79,6 @@ async fn go(servers: &Servers, juliet: Client, id: &str, going: Departure) -> us
 }
 
 #[tokio::test(start_paused = true)]
-async fn transferred_session_is_reported_unavailable_once_on_every_node() {
-    let goings = [
-        Departure::Leaves,
-        Departure::Dies,
-        Departure::ReturnsAndLeaves,
-        Departure::GoesOnAndLeaves,
-        Departure::GoesOnAndDies,
-    ];
-    for (befriended, going) in goings
-        .into_iter()
-        .flat_map(|going| [(true, going), (false, going)])
-    {
-        let (servers, mut romeos, mut juliet, id) = scene(0..3, befriended).await;
-        if !befriended {
-            // RFC 6121 section 4.6: recipients of directed presence also get unavailable presence.
-            for node in 0..3 {
-                juliet
-                    .send(&format!("<presence to='romeo@localhost/r{node}'/>"))
-                    .await;
-            }
-            pause(50).await;
-        }
-        juliet.all().await;
-        let node = go(&servers, juliet, &id, going).await;
-        for (at, romeo) in romeos.iter_mut().enumerate() {
-            let is_dead = at == node && matches!(going, Departure::Dies | Departure::GoesOnAndDies);
-            if !is_dead {
-                let seen = ends(romeo, "juliet").await;
-                let when = format!("{going:?}, befriended: {befriended}, on node {at}");
-                assert_eq!(seen, ["Unavailable juliet@localhost/balcony"], "{when}");
-            }
-        }
-    }
-}
-
-#[tokio::test(start_paused = true)]
 async fn transferred_session_gets_one_unavailable_presence_per_contact() {
     for befriended in [true, false] {
         for killed in [None, Some(0), Some(1)] {
@@ -157,6 +121,47 @@ async fn transferred_session_gets_one_unavailable_presence_per_contact() {
                     seen, expected,
                     "befriended: {befriended}, killed: {killed:?}"
                 );
+            }
+        }
+    }
+}
+
+mod long {
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn transferred_session_is_reported_unavailable_once_on_every_node() {
+        let goings = [
+            Departure::Leaves,
+            Departure::Dies,
+            Departure::ReturnsAndLeaves,
+            Departure::GoesOnAndLeaves,
+            Departure::GoesOnAndDies,
+        ];
+        for (befriended, going) in goings
+            .into_iter()
+            .flat_map(|going| [(true, going), (false, going)])
+        {
+            let (servers, mut romeos, mut juliet, id) = scene(0..3, befriended).await;
+            if !befriended {
+                // RFC 6121 section 4.6: recipients of directed presence also get unavailable presence.
+                for node in 0..3 {
+                    juliet
+                        .send(&format!("<presence to='romeo@localhost/r{node}'/>"))
+                        .await;
+                }
+                pause(50).await;
+            }
+            juliet.all().await;
+            let node = go(&servers, juliet, &id, going).await;
+            for (at, romeo) in romeos.iter_mut().enumerate() {
+                let is_dead =
+                    at == node && matches!(going, Departure::Dies | Departure::GoesOnAndDies);
+                if !is_dead {
+                    let seen = ends(romeo, "juliet").await;
+                    let when = format!("{going:?}, befriended: {befriended}, on node {at}");
+                    assert_eq!(seen, ["Unavailable juliet@localhost/balcony"], "{when}");
+                }
             }
         }
     }

@@ -11,14 +11,6 @@ use xmpp_core::{Kind, Stanza, Type, ns};
 
 use super::{Servers, pause};
 
-/// `MEERKAT_SEED` runs one seed, and `MEERKAT_SEEDS` sets the number of seeds.
-#[tokio::test(start_paused = true)]
-async fn messages_arrive_in_order_across_repeated_resumptions() {
-    for seed in seeds(0..5) {
-        follow(seed).await;
-    }
-}
-
 async fn follow(seed: u64) {
     const MESSAGES: u64 = 500;
     let servers = Servers::new(3).await;
@@ -170,5 +162,17 @@ fn note_of_each(stanza: &Stanza, got: &mut BTreeMap<String, Vec<u64>>) {
         got.entry(sender.to_owned())
             .or_default()
             .push(number.parse().expect("a number"));
+    }
+}
+
+mod long {
+    use super::*;
+
+    /// `MEERKAT_SEED` runs one seed, and `MEERKAT_SEEDS` sets the number of seeds.
+    #[tokio::test(start_paused = true)]
+    async fn messages_arrive_in_order_across_repeated_resumptions() {
+        for seed in seeds(0..5) {
+            follow(seed).await;
+        }
     }
 }

@@ -326,11 +326,6 @@ fn rooms_survive_a_node_failure() {
     storms(Fault::Kill);
 }
 
-#[test]
-fn rooms_survive_a_network_partition() {
-    storms(Fault::Partition);
-}
-
 /// A node without rooms looks at the cluster only once a minute.
 #[tokio::test(start_paused = true)]
 async fn first_join_after_a_long_partition_succeeds() {
@@ -352,34 +347,43 @@ async fn first_join_after_a_long_partition_succeeds() {
     );
 }
 
-#[test]
-fn rooms_survive_a_stalled_node() {
-    storms(Fault::Stall);
-}
+mod long {
+    use super::*;
 
-#[tokio::test(start_paused = true)]
-async fn slow_client_in_200_rooms_keeps_its_session_and_misses_no_message() {
-    let servers = Servers::with(2, |config| {
-        (
-            config.modules.muc.lock_new_rooms,
-            config.limits.mailbox_stanzas,
-        ) = (false, 100);
-        config.limits.bytes_per_second = meerkat_config::Limit::None;
-    })
-    .await;
-    let mut talker = Occupant::join(&servers, 0, 200).await;
-    let mut deaf = Occupant::join(&servers, 1, 200).await;
-    for number in 0..1_000 {
-        talker
-            .send_message(number % 200, number.to_string(), &"a".repeat(1_000))
-            .await;
-        talker.read(10).await;
+    #[test]
+    fn rooms_survive_a_network_partition() {
+        storms(Fault::Partition);
     }
-    talker.read(100).await;
-    assert_eq!((talker.unanswered.len(), talker.refused), (0, 0));
-    deaf.read(3_000).await;
-    for room in (0..200).map(room) {
-        assert_eq!(deaf.screens[&room].messages, archive(&servers, &room).await);
-        assert_eq!(talker.screens[&room].present.len(), 2);
+
+    #[test]
+    fn rooms_survive_a_stalled_node() {
+        storms(Fault::Stall);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn slow_client_in_200_rooms_keeps_its_session_and_misses_no_message() {
+        let servers = Servers::with(2, |config| {
+            (
+                config.modules.muc.lock_new_rooms,
+                config.limits.mailbox_stanzas,
+            ) = (false, 100);
+            config.limits.bytes_per_second = meerkat_config::Limit::None;
+        })
+        .await;
+        let mut talker = Occupant::join(&servers, 0, 200).await;
+        let mut deaf = Occupant::join(&servers, 1, 200).await;
+        for number in 0..1_000 {
+            talker
+                .send_message(number % 200, number.to_string(), &"a".repeat(1_000))
+                .await;
+            talker.read(10).await;
+        }
+        talker.read(100).await;
+        assert_eq!((talker.unanswered.len(), talker.refused), (0, 0));
+        deaf.read(3_000).await;
+        for room in (0..200).map(room) {
+            assert_eq!(deaf.screens[&room].messages, archive(&servers, &room).await);
+            assert_eq!(talker.screens[&room].present.len(), 2);
+        }
     }
 }

@@ -9,13 +9,11 @@
 //! `MEERKAT_OUTAGE_SECONDS` sets the duration of an outage.
 
 mod components;
-mod late_start;
 mod live;
 mod load;
 mod long;
 mod pair;
 mod read_only;
 mod rollback;
-mod rooms;
 mod subscription;
 mod unavailable;

@@ -69,36 +69,41 @@ async fn errors_name_the_host_port_and_configuration_key() {
     );
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn tls_mismatch_errors_mention_sslmode() {
-    let folder = tempfile::TempDir::new().expect("a temporary directory");
-    let rules = folder.path().join("hba.conf");
-    std::fs::write(&rules, "hostssl all all 127.0.0.1/32 scram-sha-256\n").expect("a file");
-    // Make the file readable for the user that runs PostgreSQL.
-    for (path, mode) in [(folder.path(), 0o755), (rules.as_path(), 0o644)] {
-        std::fs::set_permissions(path, std::os::unix::fs::PermissionsExt::from_mode(mode))
-            .expect("its own");
-    }
-    let insists = PostgresServer::start(&format!("hba_file = '{}'", rules.display()));
-    let plain = error_message(&insists.url("postgres")).await;
-    assert!(
-        plain.contains("no encryption")
-            && plain.ends_with("append ?sslmode=require, or better verify-full, to the URL"),
-        "{plain}"
-    );
-    assert_eq!(
-        examine(&Options::new(&insists.url_over_tls("postgres")).expect("a URL")).await[0].level,
-        Level::Ok
-    );
+mod long {
+    use super::*;
 
-    let without = PostgresServer::start("ssl = off");
-    let wanted = error_message(&without.url_over_tls("postgres")).await;
-    assert!(
-        wanted.contains(&format!("127.0.0.1:{}", without.port())),
-        "{wanted}"
-    );
-    assert!(
-        wanted.contains("TLS") && wanted.contains("see sslmode"),
-        "{wanted}"
-    );
+    #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+    async fn tls_mismatch_errors_mention_sslmode() {
+        let folder = tempfile::TempDir::new().expect("a temporary directory");
+        let rules = folder.path().join("hba.conf");
+        std::fs::write(&rules, "hostssl all all 127.0.0.1/32 scram-sha-256\n").expect("a file");
+        // Make the file readable for the user that runs PostgreSQL.
+        for (path, mode) in [(folder.path(), 0o755), (rules.as_path(), 0o644)] {
+            std::fs::set_permissions(path, std::os::unix::fs::PermissionsExt::from_mode(mode))
+                .expect("its own");
+        }
+        let insists = PostgresServer::start(&format!("hba_file = '{}'", rules.display()));
+        let plain = error_message(&insists.url("postgres")).await;
+        assert!(
+            plain.contains("no encryption")
+                && plain.ends_with("append ?sslmode=require, or better verify-full, to the URL"),
+            "{plain}"
+        );
+        assert_eq!(
+            examine(&Options::new(&insists.url_over_tls("postgres")).expect("a URL")).await[0]
+                .level,
+            Level::Ok
+        );
+
+        let without = PostgresServer::start("ssl = off");
+        let wanted = error_message(&without.url_over_tls("postgres")).await;
+        assert!(
+            wanted.contains(&format!("127.0.0.1:{}", without.port())),
+            "{wanted}"
+        );
+        assert!(
+            wanted.contains("TLS") && wanted.contains("see sslmode"),
+            "{wanted}"
+        );
+    }
 }

@@ -99,46 +99,6 @@ fn signal(pids: &[i32], name: &str) {
     }
 }
 
-/// After a failover the old primary may come back as a replica.
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn read_only_database_rejects_writes_and_recovers() {
-    let server = PostgresServer::start("");
-    let store = open(&server.url("postgres")).await;
-    let romeo = create(&store, "romeo@example.com").await.expect("creates");
-    save(&store, &[romeo], "before").await.expect("saves");
-    server
-        .execute(
-            "postgres",
-            "ALTER SYSTEM SET default_transaction_read_only = on",
-        )
-        .await;
-    server.execute("postgres", "SELECT pg_reload_conf()").await;
-    tokio::time::sleep(Duration::from_millis(500)).await;
-    for refused in [
-        save(&store, &[romeo], "meanwhile").await.map(|_| ()),
-        create(&store, "juliet@example.com").await.map(|_| ()),
-        store.health().await,
-    ] {
-        let Err(StoreError::Unavailable(report)) = refused else {
-            panic!("{refused:?}")
-        };
-        assert!(report.contains("read-only"), "{report}");
-    }
-    server.execute("postgres", "ALTER SYSTEM RESET ALL").await;
-    server.execute("postgres", "SELECT pg_reload_conf()").await;
-    wait_until!(
-        Duration::from_secs(30),
-        store.health().await.is_ok(),
-        "the primary is still read-only"
-    );
-    save(&store, &[romeo], "after").await.expect("saves");
-    create(&store, "juliet@example.com").await.expect("creates");
-    assert_eq!(
-        waiting(&store, romeo).await.keys().collect::<Vec<_>>(),
-        ["after", "before"]
-    );
-}
-
 /// Senders that save messages continuously and record the results.
 struct Load {
     owner: AccountNumber,
@@ -441,5 +401,45 @@ mod long {
         server.execute("meerkat", "DROP TABLE ballast").await;
         save(&store, &[romeo], "after").await.expect("saves");
         assert_eq!(waiting(&store, romeo).await.len(), saved.len() + 1);
+    }
+
+    /// After a failover the old primary may come back as a replica.
+    #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+    async fn read_only_database_rejects_writes_and_recovers() {
+        let server = PostgresServer::start("");
+        let store = open(&server.url("postgres")).await;
+        let romeo = create(&store, "romeo@example.com").await.expect("creates");
+        save(&store, &[romeo], "before").await.expect("saves");
+        server
+            .execute(
+                "postgres",
+                "ALTER SYSTEM SET default_transaction_read_only = on",
+            )
+            .await;
+        server.execute("postgres", "SELECT pg_reload_conf()").await;
+        tokio::time::sleep(Duration::from_millis(500)).await;
+        for refused in [
+            save(&store, &[romeo], "meanwhile").await.map(|_| ()),
+            create(&store, "juliet@example.com").await.map(|_| ()),
+            store.health().await,
+        ] {
+            let Err(StoreError::Unavailable(report)) = refused else {
+                panic!("{refused:?}")
+            };
+            assert!(report.contains("read-only"), "{report}");
+        }
+        server.execute("postgres", "ALTER SYSTEM RESET ALL").await;
+        server.execute("postgres", "SELECT pg_reload_conf()").await;
+        wait_until!(
+            Duration::from_secs(30),
+            store.health().await.is_ok(),
+            "the primary is still read-only"
+        );
+        save(&store, &[romeo], "after").await.expect("saves");
+        create(&store, "juliet@example.com").await.expect("creates");
+        assert_eq!(
+            waiting(&store, romeo).await.keys().collect::<Vec<_>>(),
+            ["after", "before"]
+        );
     }
 }

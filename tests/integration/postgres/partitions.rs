@@ -405,83 +405,87 @@ async fn partition_without_archived_messages_is_dropped() {
     assert_eq!(store.verify_archives().await.expect("reads").faults(), 0);
 }
 
-/// Drops months while messages are saved, read and acknowledged. Those operations may be delayed,
-/// but must not fail.
-#[tokio::test(flavor = "multi_thread", worker_threads = 4)]
-async fn saves_and_reads_continue_while_partitions_are_created_and_dropped() {
-    let url = PostgresServer::shared().database().await;
-    let store = open(&url).await;
-    let (romeo, juliet) = pair(&store).await;
-    aged(&url, 6, romeo, juliet).await;
-    let stop = Arc::new(std::sync::atomic::AtomicBool::new(false));
-    let mut busy = tokio::task::JoinSet::new();
-    for reads in [false, true] {
-        let store = store.clone();
-        let stop = stop.clone();
-        busy.spawn(async move {
-            let mut rounds = 0;
-            while !stop.load(std::sync::atomic::Ordering::Relaxed) {
-                if reads {
-                    for message in store.waiting(juliet, MessageId(0), 3).await.expect("reads") {
-                        store.acknowledged(juliet, message.id);
-                    }
-                    store
-                        .archived(romeo, &ArchiveFilter::default(), PageEnd::Newest, 50)
-                        .await
-                        .expect("reads");
-                } else {
-                    let drafts = vec![draft(1, &[(romeo, ARCHIVED), (juliet, QUEUED)])];
-                    store.save(drafts).await.expect("saves");
-                }
-                rounds += 1;
-            }
-            rounds
-        });
-    }
-    let held = lease(&store).await;
-    let mut months = Vec::new();
-    for age in (0..6).rev() {
-        months.push(month(&url, age).await);
-    }
-    for before in months {
-        let maintained = store
-            .maintain_archives(&held, &keep(before))
-            .await
-            .expect("tends");
-        assert_eq!(maintained.dropped.len(), 1);
-        // Take the lock that saves use, because a save in progress would set the clock back.
-        let clock = "SELECT pg_advisory_xact_lock(19819, 1);
-            SELECT setval('message_id', (meerkat_month(meerkat_now(), 1)).first)";
-        execute(&url, clock).await;
-        let maintained = store
-            .maintain_archives(&held, &RetentionPolicy::default())
-            .await
-            .expect("tends");
-        assert_eq!(maintained.created.len(), 1, "{maintained:?}");
-    }
-    stop.store(true, std::sync::atomic::Ordering::Relaxed);
-    let rounds: Vec<u64> = busy.join_all().await;
-    assert!(rounds.iter().all(|rounds| *rounds > 5), "{rounds:?}");
-    store.close().await;
-    let store = open(&url).await;
-    let seen = store.verify_archives().await.expect("reads");
-    assert_eq!(seen.faults(), 0, "{seen:?}");
-}
+mod long {
+    use super::*;
 
-/// The existing tables become the first partition and keep their IDs.
-#[tokio::test]
-async fn unpartitioned_database_is_migrated() {
-    let url = PostgresServer::shared().database().await;
-    let folder =
-        Path::new(env!("CARGO_MANIFEST_DIR")).join("../server/backends/src/postgres/migrations");
-    let mut sql =
-        "CREATE TABLE meerkat_schema (one boolean PRIMARY KEY CHECK (one), version integer NOT NULL,
-        changed timestamptz NOT NULL); INSERT INTO meerkat_schema VALUES (true, 2, now());"
-            .to_owned();
-    for file in ["0001.sql", "0002.sql"] {
-        sql += &std::fs::read_to_string(folder.join(file)).expect("a migration");
+    /// Drops months while messages are saved, read and acknowledged. Those operations may be delayed,
+    /// but must not fail.
+    #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
+    async fn saves_and_reads_continue_while_partitions_are_created_and_dropped() {
+        let url = PostgresServer::shared().database().await;
+        let store = open(&url).await;
+        let (romeo, juliet) = pair(&store).await;
+        aged(&url, 6, romeo, juliet).await;
+        let stop = Arc::new(std::sync::atomic::AtomicBool::new(false));
+        let mut busy = tokio::task::JoinSet::new();
+        for reads in [false, true] {
+            let store = store.clone();
+            let stop = stop.clone();
+            busy.spawn(async move {
+                let mut rounds = 0;
+                while !stop.load(std::sync::atomic::Ordering::Relaxed) {
+                    if reads {
+                        for message in store.waiting(juliet, MessageId(0), 3).await.expect("reads")
+                        {
+                            store.acknowledged(juliet, message.id);
+                        }
+                        store
+                            .archived(romeo, &ArchiveFilter::default(), PageEnd::Newest, 50)
+                            .await
+                            .expect("reads");
+                    } else {
+                        let drafts = vec![draft(1, &[(romeo, ARCHIVED), (juliet, QUEUED)])];
+                        store.save(drafts).await.expect("saves");
+                    }
+                    rounds += 1;
+                }
+                rounds
+            });
+        }
+        let held = lease(&store).await;
+        let mut months = Vec::new();
+        for age in (0..6).rev() {
+            months.push(month(&url, age).await);
+        }
+        for before in months {
+            let maintained = store
+                .maintain_archives(&held, &keep(before))
+                .await
+                .expect("tends");
+            assert_eq!(maintained.dropped.len(), 1);
+            // Take the lock that saves use, because a save in progress would set the clock back.
+            let clock = "SELECT pg_advisory_xact_lock(19819, 1);
+            SELECT setval('message_id', (meerkat_month(meerkat_now(), 1)).first)";
+            execute(&url, clock).await;
+            let maintained = store
+                .maintain_archives(&held, &RetentionPolicy::default())
+                .await
+                .expect("tends");
+            assert_eq!(maintained.created.len(), 1, "{maintained:?}");
+        }
+        stop.store(true, std::sync::atomic::Ordering::Relaxed);
+        let rounds: Vec<u64> = busy.join_all().await;
+        assert!(rounds.iter().all(|rounds| *rounds > 5), "{rounds:?}");
+        store.close().await;
+        let store = open(&url).await;
+        let seen = store.verify_archives().await.expect("reads");
+        assert_eq!(seen.faults(), 0, "{seen:?}");
     }
-    sql += "INSERT INTO account (jid, domain, created, roster_epoch)
+
+    /// The existing tables become the first partition and keep their IDs.
+    #[tokio::test]
+    async fn unpartitioned_database_is_migrated() {
+        let url = PostgresServer::shared().database().await;
+        let folder = Path::new(env!("CARGO_MANIFEST_DIR"))
+            .join("../server/backends/src/postgres/migrations");
+        let mut sql =
+            "CREATE TABLE meerkat_schema (one boolean PRIMARY KEY CHECK (one), version integer NOT NULL,
+        changed timestamptz NOT NULL); INSERT INTO meerkat_schema VALUES (true, 2, now());"
+                .to_owned();
+        for file in ["0001.sql", "0002.sql"] {
+            sql += &std::fs::read_to_string(folder.join(file)).expect("a migration");
+        }
+        sql += "INSERT INTO account (jid, domain, created, roster_epoch)
             SELECT jid || '@example.com', 'example.com', now(), 1 FROM unnest(ARRAY['romeo', 'juliet']) AS j (jid);
         SELECT meerkat_save(1, 'old', n, ARRAY[1, 2], ARRAY['<message/>', '<message/>']::bytea[], ARRAY['{1,2}', NULL],
             ARRAY[1, 1, 2], ARRAY[1, 2, 2], ARRAY[6, 3, 9]::smallint[], ARRAY[1, 1, 1])
@@ -489,30 +493,31 @@ async fn unpartitioned_database_is_migrated() {
         -- As from a copy, whose ids are no times.
         INSERT INTO message SELECT id, 'epoch', ARRAY[1], '<message/>' FROM generate_series(1, 10) AS id;
         INSERT INTO archive SELECT 1, id, 1, false FROM generate_series(1, 10) AS id;";
-    execute(&url, &sql).await;
-    let store = open(&url).await;
-    let romeo = AccountNumber(1);
-    let juliet = AccountNumber(2);
-    let seen = store.verify_archives().await.expect("reads");
-    let all = ArchiveCheckReport {
-        messages: 610,
-        archived: 610,
-        waiting: 600,
-        ..ArchiveCheckReport::default()
-    };
-    assert_eq!(seen, all);
-    let newest = *archive(&store, romeo).await.last().expect("messages");
-    assert!(save(&store, &[juliet], "<message/>").await.expect("saves") > newest);
-    assert_eq!(
-        store
-            .waiting(juliet, MessageId(0), 9_999)
-            .await
-            .expect("reads")
-            .len(),
-        601
-    );
-    assert_eq!(
-        number(&url, "SELECT count(*) FROM message_first").await,
-        611
-    );
+        execute(&url, &sql).await;
+        let store = open(&url).await;
+        let romeo = AccountNumber(1);
+        let juliet = AccountNumber(2);
+        let seen = store.verify_archives().await.expect("reads");
+        let all = ArchiveCheckReport {
+            messages: 610,
+            archived: 610,
+            waiting: 600,
+            ..ArchiveCheckReport::default()
+        };
+        assert_eq!(seen, all);
+        let newest = *archive(&store, romeo).await.last().expect("messages");
+        assert!(save(&store, &[juliet], "<message/>").await.expect("saves") > newest);
+        assert_eq!(
+            store
+                .waiting(juliet, MessageId(0), 9_999)
+                .await
+                .expect("reads")
+                .len(),
+            601
+        );
+        assert_eq!(
+            number(&url, "SELECT count(*) FROM message_first").await,
+            611
+        );
+    }
 }

@@ -229,54 +229,6 @@ async fn change_cursors(store: &dyn Store, change: impl Fn(&mut Value)) {
     .await;
 }
 
-#[tokio::test]
-async fn shards_are_published_once_while_a_webhook_keeps_their_rows() {
-    let url = PostgresServer::prepared().await;
-    let store = open(&url).await;
-    change_cursors(&*store, |cursors| cursors["crm"]["position"] = 0.into()).await;
-    for number in 1..=ACCOUNTS {
-        let jid = format!("u{number}@x");
-        create(&store, &jid).await.expect("creates");
-    }
-    let broker = Broker::default();
-    let leases = RelayLeases {
-        duration: LONG,
-        backlog_bytes: 0,
-    };
-    let mut nodes = Vec::new();
-    for node in 0..2 {
-        nodes.push(broker.start(node, open(&url).await, leases));
-    }
-    let held = "SELECT count(*) FROM lease WHERE until > now()";
-    eventually(async || match number(&url, held).await {
-        2 => Ok(()),
-        count => Err(count),
-    })
-    .await;
-    for first in (0..100).step_by(10) {
-        send(&*store, first..first + 10).await;
-    }
-    broker.is_available.send_replace(true);
-    eventually(async || match nodes[0].status().await {
-        Ok(status) if status.sinks[0].backlog.rows == 0 => Ok(()),
-        other => Err(other),
-    })
-    .await;
-    let rows = store.outbox_size().await.map(|size| size.rows);
-    assert_eq!(rows, Ok(ACCOUNTS + 10));
-
-    change_cursors(&*store, |cursors| {
-        cursors.as_object_mut().expect("an object").remove("crm");
-    })
-    .await;
-    send(&*store, 100..110).await;
-    until_drained(&*store).await;
-    let log = broker.log.lock();
-    assert_eq!(log.len() as u64, ACCOUNTS + 110 * 3);
-    let senders: BTreeSet<usize> = log.iter().map(|entry| entry.0).collect();
-    assert_eq!(senders.len(), 2);
-}
-
 /// Two nodes compete for the lease, and every read outlasts it.
 #[tokio::test(start_paused = true)]
 async fn events_are_published_once_under_a_lease_of_one_second() {
@@ -376,5 +328,53 @@ mod long {
         let log = broker.log.lock();
         let events: BTreeSet<&[u8]> = log.iter().map(|entry| &*entry.1.payload).collect();
         assert_eq!(events.len(), 100 * 3 + 1);
+    }
+
+    #[tokio::test]
+    async fn shards_are_published_once_while_a_webhook_keeps_their_rows() {
+        let url = PostgresServer::prepared().await;
+        let store = open(&url).await;
+        change_cursors(&*store, |cursors| cursors["crm"]["position"] = 0.into()).await;
+        for number in 1..=ACCOUNTS {
+            let jid = format!("u{number}@x");
+            create(&store, &jid).await.expect("creates");
+        }
+        let broker = Broker::default();
+        let leases = RelayLeases {
+            duration: LONG,
+            backlog_bytes: 0,
+        };
+        let mut nodes = Vec::new();
+        for node in 0..2 {
+            nodes.push(broker.start(node, open(&url).await, leases));
+        }
+        let held = "SELECT count(*) FROM lease WHERE until > now()";
+        eventually(async || match number(&url, held).await {
+            2 => Ok(()),
+            count => Err(count),
+        })
+        .await;
+        for first in (0..100).step_by(10) {
+            send(&*store, first..first + 10).await;
+        }
+        broker.is_available.send_replace(true);
+        eventually(async || match nodes[0].status().await {
+            Ok(status) if status.sinks[0].backlog.rows == 0 => Ok(()),
+            other => Err(other),
+        })
+        .await;
+        let rows = store.outbox_size().await.map(|size| size.rows);
+        assert_eq!(rows, Ok(ACCOUNTS + 10));
+
+        change_cursors(&*store, |cursors| {
+            cursors.as_object_mut().expect("an object").remove("crm");
+        })
+        .await;
+        send(&*store, 100..110).await;
+        until_drained(&*store).await;
+        let log = broker.log.lock();
+        assert_eq!(log.len() as u64, ACCOUNTS + 110 * 3);
+        let senders: BTreeSet<usize> = log.iter().map(|entry| entry.0).collect();
+        assert_eq!(senders.len(), 2);
     }
 }

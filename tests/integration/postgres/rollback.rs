@@ -155,68 +155,6 @@ async fn no_identifier_is_reused_after_a_failover_that_lost_commits() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_failover_that_loses_nothing_is_no_rollback() {
-    let databases = ReplicatedPair::start().await;
-    let node = Node::new();
-    let store = node.open(&databases.url()).await;
-    let romeo = create(&store, "romeo@example.com").await.expect("creates");
-    save(&store, &[romeo], "replicated").await.expect("saves");
-    databases.stop_replication().await;
-    databases.fail_over();
-    eventually(async || store.health().await).await;
-    assert_eq!(
-        (waiting(&store, romeo).await.len(), node.rollbacks()),
-        (1, 0)
-    );
-}
-
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_restarted_node_detects_the_rollback_and_skips_the_old_primary() {
-    let databases = ReplicatedPair::start().await;
-    let node = Node::new();
-    let store = node.open(&databases.url()).await;
-    let romeo = create(&store, "romeo@example.com").await.expect("creates");
-    databases.stop_replication().await;
-    save(&store, &[romeo], "lost").await.expect("saves");
-    store.close().await;
-    databases.fail_over();
-    node.open(&databases.url()).await.close().await;
-    assert_eq!(node.rollbacks(), 1);
-
-    databases.primary.control("start");
-    let store = node.open(&databases.url()).await;
-    assert!(
-        waiting(&store, romeo).await.is_empty(),
-        "it reads from the old primary"
-    );
-    databases.standby.control("stop");
-    eventually(async || match store.health().await {
-        Err(error)
-            if error
-                .to_string()
-                .contains("it is an old primary (timeline 1, expected 2") =>
-        {
-            Ok(())
-        }
-        other => Err(other),
-    })
-    .await;
-    assert_matches!(
-        save(&store, &[romeo], "refused").await,
-        Err(StoreError::Unavailable(_))
-    );
-
-    tools::accept(&options(&databases.primary.url("postgres")))
-        .await
-        .expect("accepts");
-    eventually(async || store.health().await).await;
-    assert_eq!(
-        waiting(&store, romeo).await.into_keys().collect::<Vec<_>>(),
-        ["lost"]
-    );
-}
-
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_copy_on_the_same_server_is_refused() {
     let node = Node::new();
     node.open(&PostgresServer::prepared().await)
@@ -230,46 +168,6 @@ async fn a_copy_on_the_same_server_is_refused() {
             .contains("a different database on the same server"),
         "{findings:?}"
     );
-}
-
-/// Both are on the same timeline.
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_second_promoted_standby_is_refused() {
-    let databases = ReplicatedPair::start().await;
-    let node = Node::new();
-    node.open(&databases.url()).await.close().await;
-    databases.stop_replication().await;
-    let second = databases.primary.standby();
-    databases.fail_over();
-    second.control("promote");
-    node.open(&databases.url()).await.close().await;
-    let findings = examine(&node.options(&second.url("postgres"))).await;
-    assert!(
-        findings[0].seen.contains("an outdated copy"),
-        "{findings:?}"
-    );
-}
-
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn doctor_reports_the_replication_mode() {
-    let databases = ReplicatedPair::start().await;
-    Node::new().open(&databases.url()).await.close().await;
-    let mode = async |level: Level, mode: &str| {
-        let findings = examine(&options(&databases.url())).await;
-        let is_reported = |found: &Finding| found.level == level && found.seen.starts_with(mode);
-        if findings.iter().any(is_reported) {
-            Ok(())
-        } else {
-            Err(findings)
-        }
-    };
-    mode(Level::Warning, "asynchronous")
-        .await
-        .expect("reported");
-    databases.make_synchronous().await;
-    mode(Level::Ok, "synchronous").await.expect("reported");
-    databases.standby.control("stop");
-    eventually(async || mode(Level::Failed, "synchronous").await).await;
 }
 
 mod long {
@@ -367,5 +265,108 @@ mod long {
         );
         databases.standby.control("start");
         eventually(async || create(&store, "juliet@example.com").await).await;
+    }
+
+    #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+    async fn a_failover_that_loses_nothing_is_no_rollback() {
+        let databases = ReplicatedPair::start().await;
+        let node = Node::new();
+        let store = node.open(&databases.url()).await;
+        let romeo = create(&store, "romeo@example.com").await.expect("creates");
+        save(&store, &[romeo], "replicated").await.expect("saves");
+        databases.stop_replication().await;
+        databases.fail_over();
+        eventually(async || store.health().await).await;
+        assert_eq!(
+            (waiting(&store, romeo).await.len(), node.rollbacks()),
+            (1, 0)
+        );
+    }
+
+    #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+    async fn a_restarted_node_detects_the_rollback_and_skips_the_old_primary() {
+        let databases = ReplicatedPair::start().await;
+        let node = Node::new();
+        let store = node.open(&databases.url()).await;
+        let romeo = create(&store, "romeo@example.com").await.expect("creates");
+        databases.stop_replication().await;
+        save(&store, &[romeo], "lost").await.expect("saves");
+        store.close().await;
+        databases.fail_over();
+        node.open(&databases.url()).await.close().await;
+        assert_eq!(node.rollbacks(), 1);
+
+        databases.primary.control("start");
+        let store = node.open(&databases.url()).await;
+        assert!(
+            waiting(&store, romeo).await.is_empty(),
+            "it reads from the old primary"
+        );
+        databases.standby.control("stop");
+        eventually(async || match store.health().await {
+            Err(error)
+                if error
+                    .to_string()
+                    .contains("it is an old primary (timeline 1, expected 2") =>
+            {
+                Ok(())
+            }
+            other => Err(other),
+        })
+        .await;
+        assert_matches!(
+            save(&store, &[romeo], "refused").await,
+            Err(StoreError::Unavailable(_))
+        );
+
+        tools::accept(&options(&databases.primary.url("postgres")))
+            .await
+            .expect("accepts");
+        eventually(async || store.health().await).await;
+        assert_eq!(
+            waiting(&store, romeo).await.into_keys().collect::<Vec<_>>(),
+            ["lost"]
+        );
+    }
+
+    /// Both are on the same timeline.
+    #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+    async fn a_second_promoted_standby_is_refused() {
+        let databases = ReplicatedPair::start().await;
+        let node = Node::new();
+        node.open(&databases.url()).await.close().await;
+        databases.stop_replication().await;
+        let second = databases.primary.standby();
+        databases.fail_over();
+        second.control("promote");
+        node.open(&databases.url()).await.close().await;
+        let findings = examine(&node.options(&second.url("postgres"))).await;
+        assert!(
+            findings[0].seen.contains("an outdated copy"),
+            "{findings:?}"
+        );
+    }
+
+    #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+    async fn doctor_reports_the_replication_mode() {
+        let databases = ReplicatedPair::start().await;
+        Node::new().open(&databases.url()).await.close().await;
+        let mode = async |level: Level, mode: &str| {
+            let findings = examine(&options(&databases.url())).await;
+            let is_reported =
+                |found: &Finding| found.level == level && found.seen.starts_with(mode);
+            if findings.iter().any(is_reported) {
+                Ok(())
+            } else {
+                Err(findings)
+            }
+        };
+        mode(Level::Warning, "asynchronous")
+            .await
+            .expect("reported");
+        databases.make_synchronous().await;
+        mode(Level::Ok, "synchronous").await.expect("reported");
+        databases.standby.control("stop");
+        eventually(async || mode(Level::Failed, "synchronous").await).await;
     }
 }

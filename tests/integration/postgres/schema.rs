@@ -17,29 +17,6 @@ use sqlx::{AssertSqlSafe, ConnectOptions, Connection};
 use crate::postgres::fixture::{bare, create, open, options};
 
 #[tokio::test]
-async fn many_servers_start_on_an_empty_database_at_once() {
-    let url = PostgresServer::shared().database().await;
-    let mut starts = tokio::task::JoinSet::new();
-    for _ in 0..8 {
-        let url = url.clone();
-        starts.spawn(async move { open(&url).await });
-    }
-    let stores = starts.join_all().await;
-    let number = create(&stores[0], "romeo@example.com")
-        .await
-        .expect("creates");
-    let account = stores[7]
-        .account(&bare("romeo@example.com"))
-        .await
-        .expect("reads");
-    assert_eq!(account.map(|account| account.number), Some(number));
-    assert_eq!(
-        rows(&url, "SELECT count(*)::text FROM meerkat_schema").await,
-        ["1"]
-    );
-}
-
-#[tokio::test]
 async fn a_newer_schema_stops_the_start() {
     let server = PostgresServer::shared();
     let url = server.database().await;
@@ -328,4 +305,31 @@ fn in_priv(file: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR"))
         .join("../priv")
         .join(file)
+}
+
+mod long {
+    use super::*;
+
+    #[tokio::test]
+    async fn many_servers_start_on_an_empty_database_at_once() {
+        let url = PostgresServer::shared().database().await;
+        let mut starts = tokio::task::JoinSet::new();
+        for _ in 0..8 {
+            let url = url.clone();
+            starts.spawn(async move { open(&url).await });
+        }
+        let stores = starts.join_all().await;
+        let number = create(&stores[0], "romeo@example.com")
+            .await
+            .expect("creates");
+        let account = stores[7]
+            .account(&bare("romeo@example.com"))
+            .await
+            .expect("reads");
+        assert_eq!(account.map(|account| account.number), Some(number));
+        assert_eq!(
+            rows(&url, "SELECT count(*)::text FROM meerkat_schema").await,
+            ["1"]
+        );
+    }
 }

@@ -59,29 +59,6 @@ async fn a_truncated_request_is_sent_again_on_a_new_connection() {
     assert_eq!(pair.bodies().await, ["truncated"]);
 }
 
-/// As with one DNS name or virtual address that moves to the new primary.
-#[tokio::test]
-async fn a_silent_primary_fails_the_health_check_and_its_replacement_is_used_in_time() {
-    let pair = Pair::new().await;
-    pair.proxy.route(Route::Silent);
-    let store = pair.proxied.clone();
-    let romeo = pair.romeo;
-    let pending = tokio::spawn(async move { save(&store, &[romeo], "pending").await });
-    let health = pair.proxied.health().await;
-    assert_matches!(health, Err(StoreError::Unavailable(_)));
-
-    pair.proxy.route(Route::To(PostgresServer::shared().port()));
-    let replaced = Instant::now();
-    eventually(async || save(&pair.proxied, &[romeo], "saved").await).await;
-    create(&pair.proxied, "juliet@example.com")
-        .await
-        .expect("the pool has dropped its connections too");
-    // Less than the statement timeout. `tests/faults/failover` checks the tighter target.
-    speed::assert_under("the switch", replaced.elapsed(), Duration::from_secs(7));
-    let _ = pending.await;
-    eventually(async || pair.proxied.health().await).await;
-}
-
 mod long {
     use super::*;
 
@@ -122,5 +99,28 @@ mod long {
             acknowledged_during_sweep +=
                 usize::from((1..REMOVED).contains(&left.expect("valid SQL")));
         }
+    }
+
+    /// As with one DNS name or virtual address that moves to the new primary.
+    #[tokio::test]
+    async fn a_silent_primary_fails_the_health_check_and_its_replacement_is_used_in_time() {
+        let pair = Pair::new().await;
+        pair.proxy.route(Route::Silent);
+        let store = pair.proxied.clone();
+        let romeo = pair.romeo;
+        let pending = tokio::spawn(async move { save(&store, &[romeo], "pending").await });
+        let health = pair.proxied.health().await;
+        assert_matches!(health, Err(StoreError::Unavailable(_)));
+
+        pair.proxy.route(Route::To(PostgresServer::shared().port()));
+        let replaced = Instant::now();
+        eventually(async || save(&pair.proxied, &[romeo], "saved").await).await;
+        create(&pair.proxied, "juliet@example.com")
+            .await
+            .expect("the pool has dropped its connections too");
+        // Less than the statement timeout. `tests/faults/failover` checks the tighter target.
+        speed::assert_under("the switch", replaced.elapsed(), Duration::from_secs(7));
+        let _ = pending.await;
+        eventually(async || pair.proxied.health().await).await;
     }
 }

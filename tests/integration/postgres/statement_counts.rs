@@ -155,11 +155,6 @@ async fn check_reads_per_message(sessions: usize) {
 }
 
 #[tokio::test]
-async fn message_costs_at_most_one_read_beside_1_000_sessions() {
-    check_reads_per_message(1_000).await;
-}
-
-#[tokio::test]
 async fn concurrent_logouts_share_statements_and_each_gets_its_result() {
     let (_server, url, mut connection) = counting_server().await;
     let store = open(&url).await;
@@ -271,5 +266,10 @@ mod long {
     #[tokio::test]
     async fn message_costs_at_most_one_read_beside_10_000_sessions() {
         check_reads_per_message(10_000).await;
+    }
+
+    #[tokio::test]
+    async fn message_costs_at_most_one_read_beside_1_000_sessions() {
+        check_reads_per_message(1_000).await;
     }
 }

@@ -27,18 +27,6 @@ async fn sqlite_matches_the_memory_store() {
     }
 }
 
-#[tokio::test]
-async fn replicated_store_matches_the_memory_store_on_one_replica() {
-    agree(1, Fixture::replicated(1).await).await;
-}
-
-#[tokio::test]
-async fn postgres_matches_the_memory_store() {
-    for seed in 1..=3 {
-        agree(seed, Fixture::postgres().await).await;
-    }
-}
-
 async fn agree(seed: u64, mut durable: Fixture) {
     let memory = Fixture::memory();
     let mut rng = Random::new(seed);
@@ -341,6 +329,18 @@ mod long {
     async fn replicated_store_matches_the_memory_store_on_three_replicas() {
         for seed in 1..=3 {
             agree(seed, Fixture::replicated(3).await).await;
+        }
+    }
+
+    #[tokio::test]
+    async fn replicated_store_matches_the_memory_store_on_one_replica() {
+        agree(1, Fixture::replicated(1).await).await;
+    }
+
+    #[tokio::test]
+    async fn postgres_matches_the_memory_store() {
+        for seed in 1..=3 {
+            agree(seed, Fixture::postgres().await).await;
         }
     }
 }

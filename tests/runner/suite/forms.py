@@ -57,8 +57,8 @@ LONG = Form(
     timed=("chaos-sqlite", "failover"), patience=2,
     shipped=(*DEPLOYMENTS, "admin", "admin-console", "admin-organizations", "federation", "migration", "postgres-interop"))
 SHORT = replace(LONG, name="short", sqlite_kills=20, postgres_kills=5, operator_seeds=3, outage_seconds=None,
-                timed=("chaos", "failover"), shipped=(), patience=1,
-                scenario_strides={"one-node": 1, "two-nodes": 2, "one-replica": 10})
+                timed=("chaos",), shipped=(), patience=1,
+                scenario_strides={"one-node": 1, "two-nodes": 4, "one-replica": 20})
 
 
 def soak(seed: int | None = None) -> Form:

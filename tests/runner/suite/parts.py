@@ -46,7 +46,7 @@ PARTS = {
     "fuzz": "each fuzz target, for a fixed time",
     "speed": "the tests that have speed thresholds, one at a time, after all other parts",
 }
-LONG_ONLY = {"cargo", "upgrade", "guides", "helm", "storms", "fuzz", "speed"}
+LONG_ONLY = {"cargo", "upgrade", "failover", "guides", "helm", "storms", "fuzz", "speed"}
 # What they need beside the programs: installed while the compiler works.
 TOOLS = {"unit": ["kafka", "s3"], "interop": ["python", "node", "s3"], "admin": ["admin", "node"], "migration": ["admin"],
          "postgres": ["admin"],
@@ -372,7 +372,7 @@ def federation(plan):
 
 
 def failover(plan):
-    selections = {"failover": [], "failover-others": ["--others"]} if plan.form.is_long else {"failover": []}
+    selections = {"failover": [], "failover-others": ["--others"]}
     return [job(plan, name, ["tests/faults/failover/run", *options], limit=3600, tells=r"^\| [a-z].*", needs=(namespaces,))
             for name, options in selections.items()]
 

@@ -62,20 +62,6 @@ struct Run {
 }
 
 #[test]
-fn credentials_follow_the_model_on_three_nodes() {
-    for seed in seeds(0..4) {
-        println!("MEERKAT_SEED={seed}");
-        in_paused_time(async {
-            let mut run = Box::pin(Run::start(seed)).await;
-            for _ in 0..STEPS {
-                Box::pin(run.step()).await;
-                Box::pin(run.observe()).await;
-            }
-        });
-    }
-}
-
-#[test]
 fn returning_node_closes_a_certificates_session_after_a_password_change() {
     for has_password in [true, false] {
         in_paused_time(async {
@@ -302,6 +288,24 @@ impl Run {
                     "the token of {index}"
                 );
             }
+        }
+    }
+}
+
+mod long {
+    use super::*;
+
+    #[test]
+    fn credentials_follow_the_model_on_three_nodes() {
+        for seed in seeds(0..4) {
+            println!("MEERKAT_SEED={seed}");
+            in_paused_time(async {
+                let mut run = Box::pin(Run::start(seed)).await;
+                for _ in 0..STEPS {
+                    Box::pin(run.step()).await;
+                    Box::pin(run.observe()).await;
+                }
+            });
         }
     }
 }

@@ -7,46 +7,6 @@ use meerkat_tests::process::server::ProcessServer;
 
 use super::{body, get, online, save_messages, three_nodes};
 
-#[test]
-fn three_nodes_share_accounts_messages_rooms_and_uploads() {
-    let nodes = ProcessCluster::embedded(101);
-    let servers = three_nodes(&nodes, &[]);
-    for (number, server) in (0..).zip(&servers) {
-        let clustered = format!("Clustered {} with ", ProcessCluster::name(number));
-        assert!(
-            lines(server)
-                .iter()
-                .any(|line| line.starts_with(&clustered)),
-            "{}",
-            server.log()
-        );
-        let listed = server.ctl(&["mnesia", "running_db_nodes"]).done();
-        for name in [0, 1, 2].map(ProcessCluster::name) {
-            assert_eq!(listed.matches(&name).count(), 1, "{listed}");
-        }
-    }
-
-    let mut romeo = save_messages(&servers[1]);
-    for server in &servers {
-        drop(BlockingClient::login(
-            server.client_port(),
-            "romeo",
-            "street",
-        ));
-    }
-    let mut juliet = online(&servers[2], "juliet");
-    let offline = juliet.read_until(&body(romeo.sent));
-    romeo.send(5);
-    let live = juliet.read_until(&body(romeo.sent));
-    romeo.assert_delivered(&(offline + &live));
-    for server in &servers {
-        romeo.assert_archived_on(server);
-    }
-
-    room_spans_the_nodes(&servers);
-    upload_is_served_by_every_node(&servers);
-}
-
 fn room_spans_the_nodes(servers: &[ProcessServer]) {
     let enter = |server: &ProcessServer, name: &str| {
         let mut client = BlockingClient::login(server.client_port(), name, "hall");
@@ -110,5 +70,45 @@ mod long {
         other.started();
         romeo.assert_received_by(&mut online(&other, "juliet"));
         romeo.assert_archived_on(&other);
+    }
+
+    #[test]
+    fn three_nodes_share_accounts_messages_rooms_and_uploads() {
+        let nodes = ProcessCluster::embedded(101);
+        let servers = three_nodes(&nodes, &[]);
+        for (number, server) in (0..).zip(&servers) {
+            let clustered = format!("Clustered {} with ", ProcessCluster::name(number));
+            assert!(
+                lines(server)
+                    .iter()
+                    .any(|line| line.starts_with(&clustered)),
+                "{}",
+                server.log()
+            );
+            let listed = server.ctl(&["mnesia", "running_db_nodes"]).done();
+            for name in [0, 1, 2].map(ProcessCluster::name) {
+                assert_eq!(listed.matches(&name).count(), 1, "{listed}");
+            }
+        }
+
+        let mut romeo = save_messages(&servers[1]);
+        for server in &servers {
+            drop(BlockingClient::login(
+                server.client_port(),
+                "romeo",
+                "street",
+            ));
+        }
+        let mut juliet = online(&servers[2], "juliet");
+        let offline = juliet.read_until(&body(romeo.sent));
+        romeo.send(5);
+        let live = juliet.read_until(&body(romeo.sent));
+        romeo.assert_delivered(&(offline + &live));
+        for server in &servers {
+            romeo.assert_archived_on(server);
+        }
+
+        room_spans_the_nodes(&servers);
+        upload_is_served_by_every_node(&servers);
     }
 }

@@ -4,3 +4,4 @@ mod backup;
 mod cookie;
 mod directories;
 mod restarts;
+mod resumption;

@@ -35,21 +35,6 @@ fn readers() -> usize {
 /// The floods at full size run one at a time, because each also takes a gigabyte of socket buffers.
 static FULL_SIZE: Mutex<()> = Mutex::new(());
 
-#[test]
-fn a_small_flood_stays_within_a_configured_budget() {
-    let monitored = Monitored::start(&settings("unless-delivered"), &[], &[]);
-    let room = 96 << 20;
-    let budget = monitored.process_bytes("VmRSS") + room as u64;
-    monitored.set_budget(budget);
-    let capped = Capped {
-        monitored,
-        cgroup: None,
-        budget,
-    };
-    // Even the readers that stay connected need more than that room.
-    capped.survives_slow_readers(room / (MESSAGES_PER_READER * BODY_BYTES) * 3 / 2);
-}
-
 /// A server with a memory limit.
 struct Capped {
     monitored: Monitored,
@@ -330,5 +315,20 @@ mod long {
         monitored.wait_until("it is ready again", || monitored.is_ready());
         drop(senders);
         capped.assert_nothing_is_lost(&acknowledged);
+    }
+
+    #[test]
+    fn a_small_flood_stays_within_a_configured_budget() {
+        let monitored = Monitored::start(&settings("unless-delivered"), &[], &[]);
+        let room = 96 << 20;
+        let budget = monitored.process_bytes("VmRSS") + room as u64;
+        monitored.set_budget(budget);
+        let capped = Capped {
+            monitored,
+            cgroup: None,
+            budget,
+        };
+        // Even the readers that stay connected need more than that room.
+        capped.survives_slow_readers(room / (MESSAGES_PER_READER * BODY_BYTES) * 3 / 2);
     }
 }

@@ -107,46 +107,6 @@ fn incomplete_stanzas_are_shed_on_client_and_component_streams() {
     assert_eq!(monitored.shed("large_sender"), 2);
 }
 
-#[test]
-fn dialback_keys_of_outgoing_streams_can_be_verified_while_logins_are_refused() {
-    let remote = TcpListener::bind("127.0.0.1:0").expect("a port");
-    remote.set_nonblocking(true).expect("a socket option");
-    let address = remote.local_addr().expect("an address");
-    let settings = format!(
-        "s2s.remote = [{{ domain = 'remote.example', policy = 'dialback', addresses = ['{address}'] }}]\n"
-    );
-    let monitored = Monitored::start(&settings, &[], &[]);
-    monitored.server.account("juliet");
-    let mut juliet = BlockingClient::login(monitored.address("clients", 0), "juliet", "balcony");
-    let verify = |from: &str| {
-        let request = format!(
-            "<stream:stream xmlns='jabber:server' xmlns:db='jabber:server:dialback' \
-             xmlns:stream='http://etherx.jabber.org/streams' from='{from}' to='localhost' \
-             version='1.0'><db:verify from='{from}' to='localhost' id='1'>0123</db:verify>\
-             </stream:stream>"
-        );
-        exchange_over(direct_tls(&monitored, "servers"), &request)
-    };
-
-    monitored.set_budget(TINY_BUDGET);
-    monitored.wait_until("logins are refused", || !monitored.is_ready());
-    assert!(verify("remote.example").contains(OVERLOADED));
-
-    juliet.send("<message type='chat' to='romeo@remote.example'><body>hello</body></message>");
-    let outgoing = OnceCell::new();
-    monitored.wait_until("the server connects", || {
-        remote
-            .accept()
-            .is_ok_and(|(stream, _)| outgoing.set(stream).is_ok())
-    });
-    // There are more verifications than slots, so each must release its own.
-    for _ in 0..70 {
-        let answer = verify("remote.example");
-        assert!(answer.contains("type='invalid'"), "{answer}");
-    }
-    assert!(verify("other.example").contains(OVERLOADED));
-}
-
 /// Connects to the direct TLS port in `list`, trusting the certificate that the server generated.
 fn direct_tls(monitored: &Monitored, list: &str) -> impl Read + Write {
     let mut roots = RootCertStore::empty();
@@ -165,4 +125,49 @@ fn direct_tls(monitored: &Monitored, list: &str) -> impl Read + Write {
     let name = ServerName::try_from("localhost").expect("a name");
     let connection = ClientConnection::new(Arc::new(config), name).expect("TLS");
     StreamOwned::new(connection, connect(monitored.address(list, 1)))
+}
+
+mod long {
+    use super::*;
+
+    #[test]
+    fn dialback_keys_of_outgoing_streams_can_be_verified_while_logins_are_refused() {
+        let remote = TcpListener::bind("127.0.0.1:0").expect("a port");
+        remote.set_nonblocking(true).expect("a socket option");
+        let address = remote.local_addr().expect("an address");
+        let settings = format!(
+            "s2s.remote = [{{ domain = 'remote.example', policy = 'dialback', addresses = ['{address}'] }}]\n"
+        );
+        let monitored = Monitored::start(&settings, &[], &[]);
+        monitored.server.account("juliet");
+        let mut juliet =
+            BlockingClient::login(monitored.address("clients", 0), "juliet", "balcony");
+        let verify = |from: &str| {
+            let request = format!(
+                "<stream:stream xmlns='jabber:server' xmlns:db='jabber:server:dialback' \
+                 xmlns:stream='http://etherx.jabber.org/streams' from='{from}' to='localhost' \
+                 version='1.0'><db:verify from='{from}' to='localhost' id='1'>0123</db:verify>\
+                 </stream:stream>"
+            );
+            exchange_over(direct_tls(&monitored, "servers"), &request)
+        };
+
+        monitored.set_budget(TINY_BUDGET);
+        monitored.wait_until("logins are refused", || !monitored.is_ready());
+        assert!(verify("remote.example").contains(OVERLOADED));
+
+        juliet.send("<message type='chat' to='romeo@remote.example'><body>hello</body></message>");
+        let outgoing = OnceCell::new();
+        monitored.wait_until("the server connects", || {
+            remote
+                .accept()
+                .is_ok_and(|(stream, _)| outgoing.set(stream).is_ok())
+        });
+        // There are more verifications than slots, so each must release its own.
+        for _ in 0..70 {
+            let answer = verify("remote.example");
+            assert!(answer.contains("type='invalid'"), "{answer}");
+        }
+        assert!(verify("other.example").contains(OVERLOADED));
+    }
 }

@@ -41,20 +41,6 @@ struct Difference {
     on_three: Observations,
 }
 
-#[test]
-fn three_nodes_behave_like_one_server() {
-    let mut failed = Vec::new();
-    for seed in seeds(0..3) {
-        let script = Script::generate(seed);
-        if let Some(difference) = compare(&script) {
-            let (script, difference) = shrink(script, difference);
-            println!("seed {seed}\n{}", describe(&script, &difference));
-            failed.push(seed);
-        }
-    }
-    assert!(failed.is_empty(), "these seeds differ: {failed:?}");
-}
-
 fn compare(script: &Script) -> Option<Difference> {
     let [one, mut three] = [1, 3].map(|nodes| paused_runtime().block_on(run(script, nodes)));
     if script.allows_exceptions {
@@ -151,4 +137,22 @@ fn describe(script: &Script, difference: &Difference) -> String {
         }
     }
     text
+}
+
+mod long {
+    use super::*;
+
+    #[test]
+    fn three_nodes_behave_like_one_server() {
+        let mut failed = Vec::new();
+        for seed in seeds(0..3) {
+            let script = Script::generate(seed);
+            if let Some(difference) = compare(&script) {
+                let (script, difference) = shrink(script, difference);
+                println!("seed {seed}\n{}", describe(&script, &difference));
+                failed.push(seed);
+            }
+        }
+        assert!(failed.is_empty(), "these seeds differ: {failed:?}");
+    }
 }

@@ -107,20 +107,6 @@ async fn broken_link_between_followers_takes_one_out_of_service_until_it_works()
 }
 
 #[tokio::test(start_paused = true)]
-async fn isolated_node_closes_its_clients() {
-    for database in [Database::Shared, Database::Replicated] {
-        let mut world = World::new(3, database, 1).await;
-        world.inject(Fault::Isolate(0), Duration::ZERO).await;
-        world.idle(seconds(2)).await;
-        world.send(1, Some(0));
-        world.idle(seconds(8)).await;
-        assert_eq!(world.out_of_service(), [0], "{database:?}");
-        world.heal().await;
-        world.converge().await;
-    }
-}
-
-#[tokio::test(start_paused = true)]
 async fn isolated_node_acknowledges_no_message_that_stays_undelivered() {
     let mut world = World::new(3, Database::Shared, 1).await;
     world.inject(Fault::Isolate(1), Duration::ZERO).await;
@@ -205,28 +191,6 @@ async fn leader_is_elected_although_votes_wait_for_slow_disks() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn users_and_rooms_recover_from_a_crash_in_about_a_second() {
-    for (victim, limit_ms) in [(1, 1_000), (2, 1_000), (0, 2_000)] {
-        let mut world = World::new(3, Database::Replicated, 1).await;
-        let sender = (victim + 1) % 3;
-        world.users[victim].act(Action::Sleep(Duration::from_millis(300)));
-        world.idle(Duration::from_millis(100)).await;
-        let pending = world.send(sender, Some(victim));
-        world.idle(Duration::from_millis(100)).await;
-        world.kill(victim, false).await;
-        let post = world.send(sender, None);
-        let has = |user: usize, number| {
-            move |world: &World| world.users[user].seen.lock().received.contains(&number)
-        };
-        let resumed = world.until("the message", has(victim, pending)).await;
-        let posted = resumed + world.until("the room", has(sender, post)).await;
-        println!("node {victim}: the message after {resumed:?}, the room after {posted:?}");
-        let limit = Duration::from_millis(limit_ms);
-        assert!(resumed <= limit && posted <= limit + Duration::from_millis(500));
-    }
-}
-
-#[tokio::test(start_paused = true)]
 async fn links_are_measured_with_the_offset_of_each_clock() {
     let mut world = World::new(3, Database::Shared, 1).await;
     world.kill(2, false).await;
@@ -268,6 +232,42 @@ mod long {
             world.idle(seconds(if moves { 8 } else { 1 })).await;
             world.heal().await;
             world.converge().await;
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn isolated_node_closes_its_clients() {
+        for database in [Database::Shared, Database::Replicated] {
+            let mut world = World::new(3, database, 1).await;
+            world.inject(Fault::Isolate(0), Duration::ZERO).await;
+            world.idle(seconds(2)).await;
+            world.send(1, Some(0));
+            world.idle(seconds(8)).await;
+            assert_eq!(world.out_of_service(), [0], "{database:?}");
+            world.heal().await;
+            world.converge().await;
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn users_and_rooms_recover_from_a_crash_in_about_a_second() {
+        for (victim, limit_ms) in [(1, 1_000), (2, 1_000), (0, 2_000)] {
+            let mut world = World::new(3, Database::Replicated, 1).await;
+            let sender = (victim + 1) % 3;
+            world.users[victim].act(Action::Sleep(Duration::from_millis(300)));
+            world.idle(Duration::from_millis(100)).await;
+            let pending = world.send(sender, Some(victim));
+            world.idle(Duration::from_millis(100)).await;
+            world.kill(victim, false).await;
+            let post = world.send(sender, None);
+            let has = |user: usize, number| {
+                move |world: &World| world.users[user].seen.lock().received.contains(&number)
+            };
+            let resumed = world.until("the message", has(victim, pending)).await;
+            let posted = resumed + world.until("the room", has(sender, post)).await;
+            println!("node {victim}: the message after {resumed:?}, the room after {posted:?}");
+            let limit = Duration::from_millis(limit_ms);
+            assert!(resumed <= limit && posted <= limit + Duration::from_millis(500));
         }
     }
 }

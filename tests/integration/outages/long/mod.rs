@@ -5,3 +5,5 @@ mod disk;
 mod late_start;
 mod rooms;
 mod standby;
+mod rooms;
+mod late_start;

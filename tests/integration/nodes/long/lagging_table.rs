@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use xmpp_core::Jid;
 
-use super::{Client, SETTLED, Servers, bare, pause};
+use crate::nodes::{Client, SETTLED, Servers, bare, pause};
 
 const LAGGING: usize = 2;
 const JULIET: &str = "juliet@localhost/balcony";

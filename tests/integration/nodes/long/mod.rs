@@ -1,0 +1,3 @@
+//! The tests that only the long form runs.
+
+mod lagging_table;
