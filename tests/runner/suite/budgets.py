@@ -33,7 +33,7 @@ PARALLEL = {
     "docker-guides": Budget(0, 400, 0.5),
     "guides": Budget(0, 400, 0.5),
     "helm-guide": Budget(0, 400, 1),
-    "scenarios/one-replica": Budget(30, 360, 1),
+    "scenarios/one-replica": Budget(15, 360, 1),
     "tests/stores": Budget(60, 330, 1),
     "packaging": Budget(10, 300, 1),
     "tests/meerkatctl": Budget(60, 300, 1),
@@ -51,14 +51,19 @@ PARALLEL = {
     "interop": Budget(70, 110, 0.5),
     "count/heap": Budget(0, 110, 1),
     "chaos-one-node": Budget(0, 100, 0.5),
+    "tests/cold": Budget(25, 100, 1),
+    "tests/outages": Budget(40, 100, 0.5),
     "tests/nodes": Budget(40, 90, 1),
     "storms": Budget(0, 70, 1),
     "storms/access": Budget(0, 60, 1),
+    "chart": Budget(20, 50, 1),
+    "monitoring": Budget(10, 50, 0.5),
+    "count/phones": Budget(50, 50, 0.5),
     "operators/1": Budget(15, 45, 1),
     "storms/servers": Budget(0, 40, 1),
 }
 # The sum for the jobs that are not listed.
-OTHER_CORE_SECONDS = {"short": 200, "all": 500}
+OTHER_CORE_SECONDS = {"short": 200, "all": 400}
 # `lint` runs before these jobs, and `speed` after them.
 LINT_SECONDS = 30
 ALONE = {
