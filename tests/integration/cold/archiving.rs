@@ -208,7 +208,8 @@ mod long {
                 .await;
                 for (owner, expected) in &expected {
                     for (end, page) in [(PageEnd::Oldest, 300), (PageEnd::Newest, 300)] {
-                        let mut seen = all(&*cold, *owner, &ArchiveFilter::default(), end, page).await;
+                        let mut seen =
+                            all(&*cold, *owner, &ArchiveFilter::default(), end, page).await;
                         if end == PageEnd::Newest {
                             seen.reverse();
                         }

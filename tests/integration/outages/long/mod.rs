@@ -5,5 +5,3 @@ mod disk;
 mod late_start;
 mod rooms;
 mod standby;
-mod rooms;
-mod late_start;
