@@ -62,9 +62,5 @@ async fn visible(owner: AccountNumber, store: &dyn Store) -> Result<Option<Logou
 }
 
 fn collection(owner: AccountNumber, store: &dyn Store) -> Collection<'_> {
-    Collection {
-        store,
-        owner,
-        name: COLLECTION,
-    }
+    Collection::new(store, owner, COLLECTION)
 }

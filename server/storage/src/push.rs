@@ -191,14 +191,10 @@ impl Extensions {
         owner: AccountNumber,
         registration: u64,
     ) -> Result<Extensions, StoreError> {
-        Ok(Collection {
-            store,
-            owner,
-            name: EXTENSIONS,
-        }
-        .read(&registration.to_string())
-        .await?
-        .unwrap_or_default())
+        Ok(Collection::new(store, owner, EXTENSIONS)
+            .read(&registration.to_string())
+            .await?
+            .unwrap_or_default())
     }
 
     /// Stores the extensions of a registration. Writing the default removes the item.
@@ -211,27 +207,19 @@ impl Extensions {
         let change = |stored: &mut Option<Extensions>| {
             *stored = (*self != Extensions::default()).then(|| self.clone())
         };
-        Collection {
-            store,
-            owner,
-            name: EXTENSIONS,
-        }
-        .update(&registration.to_string(), change)
-        .await
+        Collection::new(store, owner, EXTENSIONS)
+            .update(&registration.to_string(), change)
+            .await
     }
 }
 
 impl PushRecord {
     /// Reads the account's record, or an empty one if none is stored.
     pub async fn read(store: &dyn Store, owner: AccountNumber) -> Result<PushRecord, StoreError> {
-        Ok(Collection {
-            store,
-            owner,
-            name: COLLECTION,
-        }
-        .read(KEY)
-        .await?
-        .unwrap_or_default())
+        Ok(Collection::new(store, owner, COLLECTION)
+            .read(KEY)
+            .await?
+            .unwrap_or_default())
     }
 
     /// Updates the record atomically, and deletes it if it becomes empty. `change` may be called
@@ -245,13 +233,9 @@ impl PushRecord {
             change(record.get_or_insert_default());
             record.take_if(|record| record.registrations.is_empty() && record.endpoints.is_empty());
         };
-        Collection {
-            store,
-            owner,
-            name: COLLECTION,
-        }
-        .update(KEY, change)
-        .await
+        Collection::new(store, owner, COLLECTION)
+            .update(KEY, change)
+            .await
     }
 
     /// Returns the devices of all registrations.

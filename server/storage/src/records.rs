@@ -23,7 +23,12 @@ pub struct Collection<'a> {
     pub name: &'a str,
 }
 
-impl Collection<'_> {
+impl<'a> Collection<'a> {
+    /// Selects a collection, without accessing the store.
+    pub fn new(store: &'a dyn Store, owner: AccountNumber, name: &'a str) -> Collection<'a> {
+        Collection { store, owner, name }
+    }
+
     /// Reads and decodes one item. Returns `None` if it does not exist.
     pub async fn read<T: DeserializeOwned>(self, key: &str) -> Result<Option<T>, StoreError> {
         self.store

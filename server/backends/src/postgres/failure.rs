@@ -9,40 +9,19 @@ use tokio::sync::mpsc::Sender;
 use tokio::sync::mpsc::error::TrySendError;
 
 use crate::sql::executor::Failure;
-use crate::sql::value::InvalidRow;
 
 /// The reason why a write failed.
-pub enum WriteFailure {
-    /// The write was rejected and had no effect.
-    Refused(StoreError),
-    /// The write was rejected because it read an invalid row.
-    Damaged(InvalidRow),
-    Broken(sqlx::Error),
-}
-
-impl From<StoreError> for WriteFailure {
-    fn from(error: StoreError) -> WriteFailure {
-        WriteFailure::Refused(error)
-    }
-}
+pub type WriteFailure = Failure<sqlx::Error>;
 
 impl From<Failure> for WriteFailure {
     fn from(failure: Failure) -> WriteFailure {
-        match failure {
-            Failure::Refused(error) => WriteFailure::Refused(error),
-            Failure::Damaged(row) => WriteFailure::Damaged(row),
-            Failure::Driver(error) => WriteFailure::Broken(
-                error
-                    .downcast()
-                    .map_or_else(sqlx::Error::Decode, |error| *error),
-            ),
-        }
+        failure.downcast(sqlx::Error::Decode)
     }
 }
 
 impl From<sqlx::Error> for WriteFailure {
     fn from(error: sqlx::Error) -> WriteFailure {
-        WriteFailure::Broken(error)
+        WriteFailure::Driver(error)
     }
 }
 

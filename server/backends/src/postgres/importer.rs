@@ -127,7 +127,7 @@ fn open_error(failure: impl Into<WriteFailure>, named: &ErrorContext) -> OpenErr
     match failure.into() {
         WriteFailure::Refused(error) => OpenError::Permanent(error),
         WriteFailure::Damaged(row) => OpenError::Permanent(named.damaged(row)),
-        WriteFailure::Broken(error) => OpenError::of(error, named),
+        WriteFailure::Driver(error) => OpenError::of(error, named),
     }
 }
 

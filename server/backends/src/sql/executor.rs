@@ -92,7 +92,7 @@ pub type Statements<'a, T> = Fut<'a, Result<T, Failure>>;
 
 /// The reason why the statements of a write failed.
 #[derive(Debug, thiserror::Error)]
-pub enum Failure {
+pub enum Failure<E = Box<dyn Error + Send + Sync>> {
     /// The write was rejected and had no effect.
     #[error(transparent)]
     Refused(#[from] StoreError),
@@ -101,13 +101,27 @@ pub enum Failure {
     Damaged(#[from] InvalidRow),
     /// The driver failed. Only the database's own code knows the type of the error.
     #[error("{0}")]
-    Driver(Box<dyn Error + Send + Sync>),
+    Driver(E),
 }
 
 impl Failure {
     /// Wraps an error of the driver.
     pub fn driver(error: impl Error + Send + Sync + 'static) -> Failure {
         Failure::Driver(Box::new(error))
+    }
+
+    /// Restores the type of the driver's error. `other` converts an error of another type.
+    pub fn downcast<E: Error + 'static>(
+        self,
+        other: fn(Box<dyn Error + Send + Sync>) -> E,
+    ) -> Failure<E> {
+        match self {
+            Failure::Refused(error) => Failure::Refused(error),
+            Failure::Damaged(row) => Failure::Damaged(row),
+            Failure::Driver(error) => {
+                Failure::Driver(error.downcast().map_or_else(other, |it| *it))
+            }
+        }
     }
 }
 

@@ -11,7 +11,6 @@ use libsqlite3_sys::{
 use meerkat_storage::{Operation, QueueFull, StoreError, StoreObserver, observe};
 
 use crate::sql::executor::Failure;
-use crate::sql::value::InvalidRow;
 
 /// The reason why an operation on the file failed.
 #[derive(Debug, thiserror::Error)]
@@ -53,39 +52,19 @@ fn code_suffix(error: &rusqlite::Error) -> String {
     })
 }
 
-/// The reason why a write in a commit failed.
-pub enum WriteFailure {
-    /// This write was rejected and had no effect. The other writes of the commit are unaffected.
-    Refused(StoreError),
-    /// The write was rejected because it read an invalid row.
-    Damaged(InvalidRow),
-    /// The whole commit failed, and the connection is discarded.
-    Broken(SqliteError),
-}
-
-impl From<StoreError> for WriteFailure {
-    fn from(error: StoreError) -> WriteFailure {
-        WriteFailure::Refused(error)
-    }
-}
+/// The reason why a write in a commit failed. An error of the driver fails the whole commit, and
+/// the connection is discarded. The other failures leave the other writes unaffected.
+pub type WriteFailure = Failure<SqliteError>;
 
 impl From<Failure> for WriteFailure {
     fn from(failure: Failure) -> WriteFailure {
-        match failure {
-            Failure::Refused(error) => WriteFailure::Refused(error),
-            Failure::Damaged(row) => WriteFailure::Damaged(row),
-            Failure::Driver(error) => WriteFailure::Broken(
-                error
-                    .downcast()
-                    .map_or_else(SqliteError::Decode, |error| *error),
-            ),
-        }
+        failure.downcast(SqliteError::Decode)
     }
 }
 
 impl From<SqliteError> for WriteFailure {
     fn from(error: SqliteError) -> WriteFailure {
-        WriteFailure::Broken(error)
+        WriteFailure::Driver(error)
     }
 }
 
@@ -112,7 +91,7 @@ impl ErrorContext {
         match failure.into() {
             WriteFailure::Refused(error) => error,
             WriteFailure::Damaged(row) => self.damaged(row),
-            WriteFailure::Broken(error) => self.error(&error),
+            WriteFailure::Driver(error) => self.error(&error),
         }
     }
 

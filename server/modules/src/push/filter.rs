@@ -236,11 +236,11 @@ impl Filter<'_> {
     }
 
     async fn is_muted_in_inbox(&self, peer: &BareJid) -> Result<bool, StoreError> {
-        let all = Collection {
-            store: self.router.store(),
-            owner: self.account.number,
-            name: CONVERSATION_SETTINGS,
-        };
+        let all = Collection::new(
+            self.router.store(),
+            self.account.number,
+            CONVERSATION_SETTINGS,
+        );
         let own: ConversationSettings = all.read(peer.as_str()).await?.unwrap_or_default();
         Ok(own.muted_until > self.router.now())
     }

@@ -233,9 +233,5 @@ fn is_event_of(node: &str, stanza: &Stanza) -> bool {
 }
 
 fn collection(owner: AccountNumber, router: &Router) -> Collection<'_> {
-    Collection {
-        store: router.store(),
-        owner,
-        name: COLLECTION,
-    }
+    Collection::new(router.store(), owner, COLLECTION)
 }

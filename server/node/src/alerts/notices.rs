@@ -40,11 +40,7 @@ pub(super) struct Notices<'a> {
 
 impl<'a> Notices<'a> {
     pub async fn read(node: &'a Node, owner: AccountNumber) -> Result<Notices<'a>, StoreError> {
-        let items = Collection {
-            store: node.router.store(),
-            owner,
-            name: COLLECTION,
-        };
+        let items = Collection::new(node.router.store(), owner, COLLECTION);
         let own_name = own_name(node);
         let members = node.membership.names().into_iter().map(|(_, name)| name);
         let is_other = |name: &String| own_name.as_ref().is_some_and(|own| own != name);

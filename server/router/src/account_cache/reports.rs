@@ -162,11 +162,7 @@ pub async fn delete(
 }
 
 fn collection(store: &dyn Store, owner: AccountNumber) -> Collection<'_> {
-    Collection {
-        store,
-        owner,
-        name: COLLECTION,
-    }
+    Collection::new(store, owner, COLLECTION)
 }
 
 /// One line. The reporter chose every part of it, so line breaks and control characters are

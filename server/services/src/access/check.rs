@@ -187,9 +187,5 @@ pub(super) async fn count_recoveries(
 }
 
 pub(crate) fn collection(router: &Router, owner: AccountNumber) -> Collection<'_> {
-    Collection {
-        store: router.store(),
-        owner,
-        name: COLLECTION,
-    }
+    Collection::new(router.store(), owner, COLLECTION)
 }

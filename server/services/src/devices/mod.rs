@@ -444,9 +444,5 @@ impl Devices {
 }
 
 fn collection(router: &Router, owner: AccountNumber) -> Collection<'_> {
-    Collection {
-        store: router.store(),
-        owner,
-        name: COLLECTION,
-    }
+    Collection::new(router.store(), owner, COLLECTION)
 }

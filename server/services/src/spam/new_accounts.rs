@@ -160,11 +160,7 @@ impl NewAccount {
 }
 
 fn collection(router: &Router, owner: AccountNumber) -> Collection<'_> {
-    Collection {
-        store: router.store(),
-        owner,
-        name: COLLECTION,
-    }
+    Collection::new(router.store(), owner, COLLECTION)
 }
 
 #[cfg(test)]

@@ -42,11 +42,7 @@ impl Uploads {
     /// A name leaves the list only after its file is removed, so that a non-expiring file is never
     /// leaked.
     async fn add_profile_file(&self, owner: AccountNumber, name: &str) -> Result<(), StoreError> {
-        let list = Collection {
-            store: &*self.store,
-            owner,
-            name: COLLECTION,
-        };
+        let list = Collection::new(&*self.store, owner, COLLECTION);
         let add = |names: &mut Option<Vec<String>>| {
             let names = names.get_or_insert_default();
             names.push(name.to_owned());

@@ -374,7 +374,7 @@ impl Inner {
             WriteFailure::Damaged(error) => {
                 ended.map(|()| Err(self.options.context.damaged(error)))
             }
-            WriteFailure::Broken(error) => Err(error),
+            WriteFailure::Driver(error) => Err(error),
         }
     }
 

@@ -138,7 +138,7 @@ pub fn apply(
                 }
                 Err(WriteFailure::Refused(error)) => Err(error),
                 Err(WriteFailure::Damaged(error)) => Err(named.damaged(error)),
-                Err(WriteFailure::Broken(error)) => return Err(error),
+                Err(WriteFailure::Driver(error)) => return Err(error),
             },
         );
     }

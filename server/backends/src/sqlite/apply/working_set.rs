@@ -238,6 +238,6 @@ fn commit_error(failure: Failure) -> SqliteError {
     match failure.into() {
         WriteFailure::Refused(error) => SqliteError::Decode(error.into()),
         WriteFailure::Damaged(row) => SqliteError::Decode(row.into()),
-        WriteFailure::Broken(error) => error,
+        WriteFailure::Driver(error) => error,
     }
 }

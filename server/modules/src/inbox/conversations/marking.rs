@@ -87,11 +87,11 @@ impl Conversations<'_> {
         last: MessageId,
     ) -> Fut<'a, Result<Option<Conversation>, StanzaError>> {
         Box::pin(async move {
-            let all = Collection {
-                store: self.router.store(),
-                owner: self.account.number,
-                name: CONVERSATION_SETTINGS,
-            };
+            let all = Collection::new(
+                self.router.store(),
+                self.account.number,
+                CONVERSATION_SETTINGS,
+            );
             let change = |stored: &mut Option<ConversationSettings>| {
                 let settings = stored.get_or_insert_with(|| conversation.settings.clone());
                 if settings

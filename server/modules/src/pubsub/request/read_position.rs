@@ -158,11 +158,7 @@ impl Request {
         last: MessageId,
         time: Millis,
     ) -> Result<(), StoreError> {
-        let all = Collection {
-            store: self.router.store(),
-            owner: account.number,
-            name: CONVERSATION_SETTINGS,
-        };
+        let all = Collection::new(self.router.store(), account.number, CONVERSATION_SETTINGS);
         let default: ConversationSettings = all.read(OTHER_PEERS).await?.unwrap_or_default();
         let prevails = |mark: ReadMark| match mark.unread {
             0 => mark.last >= last,

@@ -261,9 +261,5 @@ async fn update<R>(
 }
 
 fn collection(router: &Router, owner: AccountNumber) -> Collection<'_> {
-    Collection {
-        store: router.store(),
-        owner,
-        name: COLLECTION,
-    }
+    Collection::new(router.store(), owner, COLLECTION)
 }

@@ -127,11 +127,7 @@ async fn update<R>(
 }
 
 fn collection(router: &Router, owner: AccountNumber) -> Collection<'_> {
-    Collection {
-        store: router.store(),
-        owner,
-        name: COLLECTION,
-    }
+    Collection::new(router.store(), owner, COLLECTION)
 }
 
 #[cfg(test)]
