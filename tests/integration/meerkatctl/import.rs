@@ -53,6 +53,20 @@ fn invalid_lines_are_reported_and_valid_lines_are_imported() {
 }
 
 #[test]
+fn user_may_be_a_whole_jid_in_the_domain_of_its_row() {
+    let server = ProcessServer::start();
+    let csv = "user,password,host\nromeo@localhost,art thou,localhost\njuliet@example.com,a rose,localhost\n";
+    let output = server.ctl_with_input(&["account", "importUsers", "--filename", "-"], csv);
+    assert!(
+        output.error.starts_with("line 3: the JID is invalid"),
+        "{}",
+        output.error
+    );
+    let check = ["account", "checkPassword", "--user", "romeo@localhost"];
+    server.ctl_with_input(&check, "art thou\n").done();
+}
+
+#[test]
 fn import_reads_standard_input_and_prints_json() {
     let server = ProcessServer::start();
     let import = ["account", "importUsers", "--filename", "-", "--json"];

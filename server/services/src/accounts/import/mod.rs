@@ -208,9 +208,11 @@ impl AccountManager {
         })
     }
 
+    /// The user may be a whole JID in that domain.
     fn join(&self, user: &str, domain: &str) -> Result<BareJid, RowError> {
-        self.account_jid(user.trim(), domain.trim())
-            .map_err(RowError::Account)
+        let (user, domain) = (user.trim(), domain.trim());
+        let whole = (user.split_once('@')).filter(|(_, own)| own.eq_ignore_ascii_case(domain));
+        Ok(self.account_jid(whole.map_or(user, |(local, _)| local), domain)?)
     }
 }
 
