@@ -68,7 +68,10 @@ async fn check(config: &Config, data_dir: &Path) -> Result<(), OpenError> {
             }
             // These refusals come before the versions are compared, so that node may be an old one.
             Err(ConnectError::Refused(
-                reason @ (Reason::OtherCookie | Reason::OtherAuthority | Reason::OtherName),
+                reason @ (Reason::OtherCookie
+                | Reason::NeedsSecret
+                | Reason::OtherAuthority
+                | Reason::OtherName),
             )) if is_outdated && !is_raised => Some((other, reason)),
             Ok(peer) if is_outdated && peer.versions.oldest < wire::OLDEST => {
                 Some((other, Reason::Unfinished))
