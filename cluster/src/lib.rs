@@ -274,10 +274,6 @@ pub trait Cluster: Send + Sync {
     fn version(&self) -> u8 {
         wire::READS
     }
-    /// Waits until the cluster version is at least the given one.
-    fn until_version(&self, _version: u8) -> Fut<'_, ()> {
-        Box::pin(std::future::ready(()))
-    }
     /// Returns whether a node is down, and has not been removed. Reads local memory only.
     fn has_down_node(&self) -> bool {
         false

@@ -12,7 +12,7 @@
 //! snapshots, and in the election before that. docs/development/formats.md lists their contents.
 //!
 //! A released version is frozen. For a new or changed command, request or peer message, start the
-//! next one in `READS`, and check `Cluster::version` or await `Cluster::until_version` before sending.
+//! next one in `READS`, and check `Cluster::version` before sending.
 
 use bytes::Bytes;
 use xmpp_core::Jid;

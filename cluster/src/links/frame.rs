@@ -12,7 +12,7 @@
 use bytes::{Buf, Bytes, BytesMut};
 use tokio::io::{AsyncRead, AsyncReadExt};
 
-/// The number of a request that needs no response. That of an earlier release is discarded.
+/// The number of a request that needs no response.
 pub const NO_RESPONSE: u64 = 0;
 /// Maximum frame size. A larger frame closes the link.
 pub const FRAME_MAX_BYTES: usize = 16 * 1024 * 1024;

@@ -600,10 +600,6 @@ impl Cluster for Member {
         self.inner.table.application_version()
     }
 
-    fn until_version(&self, version: u8) -> Fut<'_, ()> {
-        Box::pin(self.inner.until_version(version))
-    }
-
     fn has_down_node(&self) -> bool {
         let nodes = self.inner.table.nodes();
         (nodes.iter()).any(|(_, record)| !record.is_up && !record.is_removed)

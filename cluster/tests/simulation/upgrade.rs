@@ -152,10 +152,7 @@ fn version_can_be_raised_after_the_last_node_is_upgraded() {
         })
         .await;
         assert!(are_all_at(&sim, 1), "no upgrade was requested yet");
-        let member = sim.member(sim.ids()[0]);
-        let requester = sim.member(node);
-        let (_, raised) = tokio::join!(member.until_version(READS), requester.upgrade(SOON));
-        assert_eq!(raised, Ok(READS));
+        assert_eq!(sim.member(node).upgrade(SOON).await, Ok(READS));
         sim.within(SOON, "version", |sim| are_all_at(sim, READS))
             .await;
         assert_eq!(

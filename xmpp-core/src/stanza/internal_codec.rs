@@ -70,7 +70,7 @@ impl Stanza {
     /// Decodes exactly one stanza written by `encode_internal`. The payload shares `bytes`.
     ///
     /// Use it only for trusted input: it checks the children's offsets and UTF-8, but not that they
-    /// are well-formed XML. Names that an older node has accepted, but that would break a
+    /// are well-formed XML. Names that an earlier release has stored, but that would break a
     /// recipient's parser, are repaired.
     pub fn decode_internal(mut bytes: Bytes) -> Option<Stanza> {
         let tag = bytes.try_get_u8().ok()?;

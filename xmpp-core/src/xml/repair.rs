@@ -1,8 +1,8 @@
 //! Repair of payloads that are well-formed, but that a recipient's parser would reject.
 //!
-//! Earlier releases accepted them, so they are in stores, and arrive from older nodes. A recipient
-//! that cannot parse a stored stanza never acknowledges it, and gets it again at every login.
-//! Trusted input is therefore repaired as it is parsed (see `tokens`):
+//! Earlier releases accepted them, so they are in stores. A recipient that cannot parse a stored
+//! stanza never acknowledges it, and gets it again at every login. Trusted input is therefore
+//! repaired as it is parsed (see `tokens`):
 //!
 //! | Fault | Repair |
 //! |---|---|

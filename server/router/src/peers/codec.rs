@@ -2,13 +2,13 @@
 //! tag is logged and dropped.
 //!
 //! ```text
-//! version | tag | ... | position of its node (8 bytes, from version 7 on) | boot of its node (8 bytes)
+//! version | tag | ... | position of its node (8 bytes) | boot of its node (8 bytes)
 //! M sent time recipient? saved? shows_id_of? (account id)? (node number jid)? given*
 //! S stanza time only number*      P, or G where it is the end: stanza time number*
 //! L number     F number jid
 //! U owner step payload            A number request           T number reply
 //! K number delivery*              O number delivery          Y number
-//! R jid delivery     W jid signal     E jid event     I stanza     C bytes     (from version 3 on)
+//! R jid delivery     W jid signal     E jid event     I stanza     C bytes
 //! ```
 //!
 //! A stanza is in the internal codec (`Stanza::encode_internal`), prefixed with its length in four
@@ -25,9 +25,6 @@ use super::snapshot_codec::{deliveries, delivery, put_deliveries, put_delivery};
 use super::{Audience, PeerMessage, PushTransition, RemoteDelivery, SessionNumber};
 use crate::federation::{RouteEvent, Signal};
 
-/// The first version in which a message has its sender's position.
-const WITH_POSITION: u8 = 7;
-
 /// The state of the node that has sent a message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Origin {
@@ -41,28 +38,24 @@ impl PeerMessage {
     /// Encodes the message for a link, in the cluster's version.
     pub fn encode(&self, version: u8, origin: Origin) -> Bytes {
         let mut out = self.encode_body(version);
-        if version >= WITH_POSITION {
-            out.extend_from_slice(&origin.position.to_be_bytes());
-        }
+        out.extend_from_slice(&origin.position.to_be_bytes());
         out.extend_from_slice(&origin.boot.to_be_bytes());
         out.into()
     }
 
     /// Decodes a message.
     pub fn decode(mut bytes: Bytes) -> Result<(Origin, PeerMessage), Malformed> {
-        let has_position = bytes.first() >= Some(&WITH_POSITION);
         let mut take_last = || {
             let (rest, last) = bytes.split_last_chunk().ok_or(Malformed)?;
             let (length, number) = (rest.len(), u64::from_be_bytes(*last));
             bytes.truncate(length);
             Ok(number)
         };
-        let boot = take_last()?;
-        let position = if has_position { take_last()? } else { 0 };
+        let (boot, position) = (take_last()?, take_last()?);
         Ok((Origin { boot, position }, PeerMessage::decode_body(bytes)?))
     }
 
-    /// Encodes the message in version 1, without the boot.
+    /// Encodes the message in version 1, without its origin.
     #[cfg(test)]
     pub fn body_of_version_1(&self) -> Bytes {
         self.encode_body(1).into()

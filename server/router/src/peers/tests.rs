@@ -22,12 +22,14 @@ fn version_1_encoding_is_stable() {
         let again =
             PeerMessage::decode_body(bytes.clone()).unwrap_or_else(|_| panic!("{peer_message:?}"));
         assert_eq!(again.body_of_version_1(), bytes, "{peer_message:?}");
-        for (version, position) in [(2, 0), (7, 300)] {
-            let sent = super::codec::Origin { boot: 77, position };
-            let (origin, message) = PeerMessage::decode(peer_message.encode(version, sent))
+        let sent = super::codec::Origin {
+            boot: 77,
+            position: 300,
+        };
+        let (origin, message) =
+            PeerMessage::decode(peer_message.encode(cluster::wire::READS, sent))
                 .unwrap_or_else(|_| panic!("{peer_message:?}"));
-            assert_eq!((origin, message.body_of_version_1()), (sent, bytes.clone()));
-        }
+        assert_eq!((origin, message.body_of_version_1()), (sent, bytes.clone()));
         for cut in 0..bytes.len() {
             assert!(
                 PeerMessage::decode_body(bytes.slice(..cut)).is_err(),

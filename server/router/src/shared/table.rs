@@ -115,7 +115,7 @@ impl<T: Serialize + DeserializeOwned> Table<T> {
                 self.items_of(router.store(), owner)
             }
         };
-        Box::pin(items.update_within(self.limit_bytes, key, &[], |item| Ok(change(item)))).await?
+        Box::pin(items.update_within(self.limit_bytes, key, &[], change)).await
     }
 
     /// Stores or deletes an item, and returns the earlier one.

@@ -61,10 +61,10 @@ pub enum PubsubPeerMessage {
 
 #[derive(Serialize, Deserialize)]
 enum Wire<'a> {
-    Event(Cow<'a, Event>, Cow<'a, Audience>),
+    Event(Cow<'a, Event>, Audience),
     Other(PubsubPeerMessage),
     /// An event that the receiver may already have.
-    Repeat(Cow<'a, Event>, Cow<'a, Audience>, Occasion),
+    Repeat(Cow<'a, Event>, Audience, Occasion),
 }
 
 /// The reason why an event is delivered.
@@ -165,7 +165,7 @@ impl Pubsub {
         &self,
         server: NodeId,
         event: &Event,
-        audience: Cow<Audience>,
+        audience: Audience,
         occasion: Occasion,
         router: &Arc<Router>,
     ) -> bool {

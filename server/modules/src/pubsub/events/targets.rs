@@ -7,7 +7,6 @@
 //! node with a lease, and its second lookup follows the confirmations. Without a lease, a cluster
 //! node uses only the items of its own sessions' accounts, whose events it always gets.
 
-use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -147,7 +146,7 @@ impl Pubsub {
         }
         let mut unreached = Vec::new();
         for (server, part) in parts {
-            if !self.send_event(server, event, Cow::Owned(part), occasion, router) {
+            if !self.send_event(server, event, part, occasion, router) {
                 unreached.push(server);
             }
         }
@@ -219,7 +218,7 @@ impl Pubsub {
         parts.retain(|server, _| !sent.first.unreached.contains(server));
         for (server, part) in parts {
             let occasion = Occasion::Late { age };
-            self.send_event(server, &sent.event, Cow::Owned(part), occasion, router);
+            self.send_event(server, &sent.event, part, occasion, router);
         }
     }
 }
