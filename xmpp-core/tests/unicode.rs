@@ -40,30 +40,30 @@ fn characters_after_unicode_6_3_are_valid() {
     }
 }
 
-/// Existing accounts and passwords were prepared with the tables of Unicode 6.3.
+/// Returns each character that a profile allows, and its prepared form. The profiles have the tables
+/// of Unicode 6.3, with which existing accounts and passwords were prepared.
+fn settled(enforce: fn(&str) -> Option<String>) -> impl Iterator<Item = (String, String)> {
+    let characters = ('\u{80}'..='\u{2ffff}').chain('\u{e0000}'..='\u{e0fff}');
+    characters.map(String::from).filter_map(move |text| {
+        let once = enforce(&text).filter(|once| enforce(once).as_ref() == Some(once))?;
+        Some((text, once))
+    })
+}
+
 #[test]
-fn everything_that_unicode_6_3_allowed_is_prepared_as_before() {
-    let settled = |text: &str, enforce: fn(&str) -> Option<String>| {
-        enforce(text).filter(|once| enforce(once).as_ref() == Some(once))
-    };
-    for text in ('\u{80}'..='\u{2ffff}')
-        .chain('\u{e0000}'..='\u{e0fff}')
-        .map(String::from)
-    {
-        let username = settled(&text, |text| {
-            UsernameCaseMapped::enforce(text).ok().map(String::from)
-        });
-        if let Some(before) =
-            username.filter(|before| !before.contains(['"', '&', '\'', '/', ':', '<', '>', '@']))
-        {
+fn usernames_that_unicode_6_3_allowed_are_prepared_as_before() {
+    for (text, before) in settled(|text| UsernameCaseMapped::enforce(text).ok().map(String::from)) {
+        if !before.contains(['"', '&', '\'', '/', ':', '<', '>', '@']) {
             assert_eq!(prepare_local(&text), Ok(before), "{text:?}");
         }
-        if let Some(before) = settled(&text, |text| {
-            OpaqueString::enforce(text).ok().map(String::from)
-        }) {
-            assert_eq!(prepare_password(&text).as_ref(), Ok(&before), "{text:?}");
-            assert_eq!(prepare_resource(&text), Ok(before), "{text:?}");
-        }
+    }
+}
+
+#[test]
+fn passwords_and_resources_that_unicode_6_3_allowed_are_prepared_as_before() {
+    for (text, before) in settled(|text| OpaqueString::enforce(text).ok().map(String::from)) {
+        assert_eq!(prepare_password(&text).as_ref(), Ok(&before), "{text:?}");
+        assert_eq!(prepare_resource(&text), Ok(before), "{text:?}");
     }
 }
 

@@ -69,15 +69,15 @@ pub(crate) fn expand(pattern: &Path) -> Result<Vec<PathBuf>, ConvertError> {
 
 /// Whether a name matches a pattern with the wildcards `*` and `?`.
 pub(crate) fn is_match(pattern: &str, name: &str) -> bool {
+    if !name.starts_with(pattern.split(['*', '?']).next().unwrap_or(pattern)) {
+        return false;
+    }
     // Entry n is true if the pattern so far matches the first n bytes.
     let mut matched = vec![false; name.len() + 1];
     matched[0] = true;
     for wanted in pattern.bytes() {
         if wanted == b'*' {
-            let first = matched
-                .iter()
-                .position(|is_match| *is_match)
-                .unwrap_or(matched.len());
+            let first = matched.iter().take_while(|is_match| !**is_match).count();
             matched[first..].fill(true);
             continue;
         }

@@ -23,7 +23,7 @@ def suites():
     tests = {name: ["plain", "long::plain", "ends_in_time"] for name in parts.integration_suites()}
     tests |= {"cluster/simulation": ["plain"], parts.SCENARIOS: []}
     for name, patterns in parts.STORM_TESTS.items():
-        tests[name].extend(patterns)
+        tests.setdefault(name, []).extend(patterns)
     return {name: Suite(name, Program(name, Path(name), TESTS, True), names) for name, names in tests.items()}
 
 

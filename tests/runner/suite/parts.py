@@ -62,7 +62,7 @@ ADMIN_JOBS = {"admin-console": ["console", "filter"], "admin-organizations": ["o
 # The load of a fault job that is not timed. It leaves most of the machine to the jobs beside it.
 SEND_INTERVAL_MS = 40
 # The tests that `storms` runs with more seeds, by suite.
-STORM_TESTS = {"cluster/simulation": [""], "tests/access": ["_the_model_on_"],
+STORM_TESTS = {"cluster/simulation": [""], "tests/access": ["_the_model_on_"], "router/meerkat_router": ["reads_are_never_stale"],
                "tests/nodes": ["rooms_survive", "notifications_survive", "messages_survive", "under_random_faults",
                                "behave_like_one_server"]}
 SCENARIOS = "quick/scenarios"
@@ -273,7 +273,7 @@ def scenarios(plan):
 def takes_minutes(plan, scenario):
     """A cluster simulates each of its heartbeats meanwhile, which is too slow for a sample."""
     text = (plan.source / f"tests/scenarios/{scenario}.scenario").read_text()
-    return re.search(r"time passes: \d+ ?(min|h)$", text, re.M)
+    return re.search(r"time passes: (\d+ ?(min|h)|\d{3,} ?s)$", text, re.M)
 
 
 def cargo(plan):
@@ -446,6 +446,7 @@ def storms(plan):
                         variables={"MEERKAT_SEEDS": str(seeds), **first})
 
     return [storm("storms", "cluster/simulation", form.simulation_seeds),
+            storm("storms/cache", "router/meerkat_router", form.simulation_seeds),
             storm("storms/access", "tests/access", form.access_seeds),
             storm("storms/servers", "tests/nodes", form.server_seeds)]
 

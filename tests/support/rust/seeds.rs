@@ -1,6 +1,6 @@
 //! The seeds of the randomized tests (docs/development/testing.md).
 //!
-//! The tests of the `cluster` crate include this file by path, so it depends only on `std`.
+//! Other crates' tests include this file by path, so it depends only on `std`.
 
 use std::ops::Range;
 

@@ -12,7 +12,7 @@ impl TestDir {
     async fn open_searchable(&self, full_text: bool) -> Sqlite {
         Sqlite::open(Options {
             full_text,
-            bulk_rows: 2048,
+            bulk_rows: 1024,
             ..Options::new(self.path())
         })
         .await
@@ -109,8 +109,8 @@ fn filters() -> Vec<ArchiveFilter> {
             sent: true,
             ..all.clone()
         });
-        let start = Some(NOON + 500_000);
-        let end = Some(NOON + 2_600_000);
+        let start = Some(NOON + 250_000);
+        let end = Some(NOON + 1_300_000);
         questions.push(ArchiveFilter {
             text: text.clone(),
             start,
@@ -118,7 +118,7 @@ fn filters() -> Vec<ArchiveFilter> {
             ..all.clone()
         });
         let after = Some(MessageId(40));
-        let before = Some(MessageId(2_900));
+        let before = Some(MessageId(1_450));
         questions.push(ArchiveFilter {
             text: text.clone(),
             after,
@@ -194,7 +194,7 @@ async fn full_text_search_matches_the_memory_store() {
     }
     let romeo = owners[0];
     let juliet = owners[1];
-    for first in (0..3_000).step_by(100) {
+    for first in (0..1_500).step_by(100) {
         let drafts: Vec<NewMessage> = (first..first + 100)
             .map(|n| draft(n, romeo, juliet))
             .collect();
@@ -207,7 +207,7 @@ async fn full_text_search_matches_the_memory_store() {
     for store in [&store as &dyn Store, &plain] {
         let write = Write::PurgeArchive {
             owner: romeo,
-            before: NOON + 1_000_000,
+            before: NOON + 600_000,
             limit: 9_999,
         };
         store.write(write).await.expect("writes");

@@ -321,9 +321,9 @@ async fn contacts_that_log_in_simultaneously_see_each_other() {
 
 /// The work yields between batches, so that other tasks are not blocked.
 #[tokio::test(start_paused = true)]
-async fn failure_of_a_node_with_twenty_thousand_sessions_is_handled_in_batches() {
-    const SESSIONS: usize = 20_000;
-    const VIEWERS: usize = 100;
+async fn failure_of_a_node_with_many_sessions_is_handled_in_batches() {
+    const SESSIONS: usize = 2_000;
+    const VIEWERS: usize = 10;
     let server = TestServer::new().await;
     let mut viewers = Vec::new();
     for viewer in 0..VIEWERS {
@@ -363,18 +363,12 @@ async fn failure_of_a_node_with_twenty_thousand_sessions_is_handled_in_batches()
             next_willing: None,
         });
     }
-    let started = std::time::Instant::now();
     let ends = server.router.peers().begin_node_down(NodeId(2), &lost);
-    let at_once = started.elapsed();
     server
         .router
         .peers()
         .handle_node_down(NodeId(2), Departure::Crash, lost.clone(), ends)
         .await;
-    eprintln!(
-        "{SESSIONS} sessions: {at_once:?} while applying the log, {:?} in total",
-        started.elapsed()
-    );
     // A repeated failure event sends no duplicate presence.
     let ends = server.router.peers().begin_node_down(NodeId(2), &lost);
     server

@@ -1,5 +1,7 @@
 //! Tests of several nodes that share a store and a cache, under every kind of cache failure.
 
+#[path = "../../../../../../tests/support/rust/seeds.rs"]
+mod seeds;
 mod service;
 
 use std::collections::HashMap;
@@ -338,11 +340,11 @@ async fn cache_restarted_from_an_old_snapshot_is_not_trusted() {
 /// Readers and writers run on three nodes under random faults.
 #[tokio::test(start_paused = true)]
 async fn reads_are_never_stale_after_an_announced_change() {
-    let mut hits = 0;
-    for seed in 0..6 {
+    let (seeds, mut hits) = (seeds::seeds(0..2), 0);
+    for seed in seeds.clone() {
         hits += run_with_faults(seed, false).await;
     }
-    assert!(hits > 1_000, "too few cache hits: {hits}");
+    assert!(hits > 166 * seeds.count(), "too few cache hits: {hits}");
 }
 
 /// Verifies that the test above can detect stale reads.
