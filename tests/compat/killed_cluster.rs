@@ -1,7 +1,7 @@
 //! The current server continues each release's cluster of three killed nodes
 //! (`tests/compat/killed_cluster.py`).
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use cluster::wire::READS;
@@ -19,12 +19,12 @@ const LEADER: usize = 1;
 const LETTERS: usize = 25;
 
 #[test]
-fn killed_cluster_on_sqlite_continues_without_its_leader() {
-    on_sqlite(Some(LEADER));
+fn killed_cluster_of_the_previous_release_continues_without_its_leader() {
+    on_sqlite([released::previous()].into_iter(), Some(LEADER));
 }
 
-fn on_sqlite(lost: Option<usize>) {
-    for version in released::all().filter(|version| !is_on_postgres(version)) {
+fn on_sqlite(versions: impl Iterator<Item = PathBuf>, lost: Option<usize>) {
+    for version in versions.filter(|version| !is_on_postgres(version)) {
         let nodes = continues(&version, lost, &[]);
         nodes[0].ctl(&["server", "compareCopies"]).done();
     }
@@ -118,12 +118,18 @@ mod long {
 
     #[test]
     fn killed_cluster_on_sqlite_continues_with_all_nodes() {
-        on_sqlite(None);
+        on_sqlite(released::all(), None);
+    }
+
+    #[test]
+    fn older_killed_cluster_on_sqlite_continues_without_its_leader() {
+        let older = released::all().filter(|it| *it != released::previous());
+        on_sqlite(older, Some(LEADER));
     }
 
     #[test]
     fn killed_cluster_on_sqlite_continues_without_a_follower() {
-        on_sqlite(Some(3));
+        on_sqlite(released::all(), Some(3));
     }
 
     #[test]

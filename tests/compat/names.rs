@@ -9,24 +9,6 @@ use serde_json::Value;
 
 use crate::compat::recorded::{Kept, lacks, text};
 
-#[test]
-fn commands_and_their_options_still_exist() {
-    let help = text(&released::previous(), "help.txt");
-    let commands = Vec::from_iter(help.trim_start_matches("$ ").split("\n$ "));
-    assert!(commands.len() > 50, "{} commands", commands.len());
-    for part in commands {
-        let (command, then) = part.split_once('\n').expect("a text");
-        let now = help_of(command);
-        let missing: Vec<String> = options(then).difference(&options(&now)).cloned().collect();
-        assert_eq!(missing, [""; 0], "{command}");
-        let added: Vec<String> = demanded(&now)
-            .difference(&demanded(then))
-            .cloned()
-            .collect();
-        assert_eq!(added, [""; 0], "{command} did not require these arguments");
-    }
-}
-
 fn help_of(command: &str) -> String {
     let mut words = command.split(' ');
     let program = words.next().expect("a program");
@@ -127,5 +109,27 @@ fn events_keep_their_fields() {
             None,
             "{part}"
         );
+    }
+}
+
+mod long {
+    use super::*;
+
+    #[test]
+    fn commands_and_their_options_still_exist() {
+        let help = text(&released::previous(), "help.txt");
+        let commands = Vec::from_iter(help.trim_start_matches("$ ").split("\n$ "));
+        assert!(commands.len() > 50, "{} commands", commands.len());
+        for part in commands {
+            let (command, then) = part.split_once('\n').expect("a text");
+            let now = help_of(command);
+            let missing: Vec<String> = options(then).difference(&options(&now)).cloned().collect();
+            assert_eq!(missing, [""; 0], "{command}");
+            let added: Vec<String> = demanded(&now)
+                .difference(&demanded(then))
+                .cloned()
+                .collect();
+            assert_eq!(added, [""; 0], "{command} did not require these arguments");
+        }
     }
 }

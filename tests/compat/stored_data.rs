@@ -1,6 +1,6 @@
 //! The current server opens the data directories and databases of earlier releases.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use base64::Engine;
@@ -29,12 +29,16 @@ fn old_sqlite_data_directory_opens_with_all_data() {
     }
 }
 
-/// Release 0.1 had no backups, and 0.2 wrote only directories.
 #[test]
-fn old_backup_is_restored_with_all_data() {
+fn backup_of_the_previous_release_is_restored_with_all_data() {
+    restores_backups([released::previous()]);
+}
+
+/// Release 0.2 wrote only directories.
+fn restores_backups(versions: impl IntoIterator<Item = PathBuf>) {
     const DIRECTORY: &str = r#"tar -xzf "$1/backup-directory.tar.gz" && "$0" db restore backup"#;
     const ARCHIVE: &str = r#"gunzip <"$1/backup.tar.gz" | "$0" db restore -"#;
-    for version in released::all().skip(1) {
+    for version in versions {
         let is_directory = version == released::recorded("0.2");
         let script = if is_directory { DIRECTORY } else { ARCHIVE };
         let (mut server, config) = (ProcessServer::absent(), version.join("sqlite.toml"));
@@ -51,37 +55,6 @@ fn old_backup_is_restored_with_all_data() {
     }
 }
 
-/// Follows "Turn a server into the first node" in docs/operate/cluster.md.
-#[test]
-fn old_sqlite_server_becomes_the_first_node_and_the_second_has_all_data() {
-    let version = released::recorded("0.2");
-    let port = free_port();
-    let [first_address, second_address] = [1, 2].map(|host| format!("127.9.139.{host}:{port}"));
-
-    // The first node keeps its name. The transcript has it as the owner node of the room, which
-    // rendezvous hashing assigns to the id 1.
-    let mut variables = node_variables(&first_address);
-    variables.push(("JOIN_CLUSTER", "false"));
-    let first = open(&version, "sqlite", &variables);
-
-    let config = version.join("sqlite.toml");
-    // The cold archive is not replicated, so the nodes share its directory.
-    let cold = first.data().join("cold");
-    let cold = cold.to_str().expect("UTF-8");
-    let mut variables = node_variables(&second_address);
-    variables.extend([
-        ("MEERKAT_CONFIG", config.to_str().expect("UTF-8")),
-        ("MEERKAT__MODULES__MAM__COLD__PATH", cold),
-        ("NODE_HOST", "second"),
-        ("CLUSTER_WITH", "meerkat@127.9.139.1"),
-    ]);
-    let mut second = ProcessServer::absent();
-    second.run(&variables);
-    second.started();
-    second.wait_for_log("installed a copy of the database");
-    has_everything(&second, &version, "sqlite");
-}
-
 /// Returns the environment of a cluster node with this address.
 fn node_variables(address: &str) -> Vec<(&str, &str)> {
     vec![
@@ -93,11 +66,16 @@ fn node_variables(address: &str) -> Vec<(&str, &str)> {
     ]
 }
 
-/// Uses the data directory of a cluster node.
+/// This database passes through every migration.
 #[test]
-fn old_postgres_database_opens_with_all_data() {
+fn postgres_database_of_the_first_release_opens_with_all_data() {
+    opens_postgres(released::all().take(1));
+}
+
+/// Uses the data directory of a cluster node.
+fn opens_postgres(versions: impl Iterator<Item = PathBuf>) {
     let runtime = tokio::runtime::Runtime::new().expect("a runtime");
-    for version in released::all() {
+    for version in versions {
         let url = runtime.block_on(PostgresServer::shared().database());
         PostgresServer::restore(&url, &version.join("postgres.sql"));
         if text(&version, "postgres.sql").contains("CREATE TABLE public.lineage") {
@@ -331,4 +309,54 @@ fn juliet_receives_offline_messages(server: &ProcessServer) {
         ])
         .done();
     juliet.read_until("<body>new</body>");
+}
+
+mod long {
+    use super::*;
+
+    /// Release 0.1 has no backups.
+    #[test]
+    fn older_backups_are_restored_with_all_data() {
+        restores_backups(
+            released::all()
+                .skip(1)
+                .filter(|it| *it != released::previous()),
+        );
+    }
+
+    #[test]
+    fn later_postgres_databases_open_with_all_data() {
+        opens_postgres(released::all().skip(1));
+    }
+
+    /// Follows "Turn a server into the first node" in docs/operate/cluster.md.
+    #[test]
+    fn old_sqlite_server_becomes_the_first_node_and_the_second_has_all_data() {
+        let version = released::recorded("0.2");
+        let port = free_port();
+        let [first_address, second_address] = [1, 2].map(|host| format!("127.9.139.{host}:{port}"));
+
+        // The first node keeps its name. The transcript has it as the owner node of the room, which
+        // rendezvous hashing assigns to the id 1.
+        let mut variables = node_variables(&first_address);
+        variables.push(("JOIN_CLUSTER", "false"));
+        let first = open(&version, "sqlite", &variables);
+
+        let config = version.join("sqlite.toml");
+        // The cold archive is not replicated, so the nodes share its directory.
+        let cold = first.data().join("cold");
+        let cold = cold.to_str().expect("UTF-8");
+        let mut variables = node_variables(&second_address);
+        variables.extend([
+            ("MEERKAT_CONFIG", config.to_str().expect("UTF-8")),
+            ("MEERKAT__MODULES__MAM__COLD__PATH", cold),
+            ("NODE_HOST", "second"),
+            ("CLUSTER_WITH", "meerkat@127.9.139.1"),
+        ]);
+        let mut second = ProcessServer::absent();
+        second.run(&variables);
+        second.started();
+        second.wait_for_log("installed a copy of the database");
+        has_everything(&second, &version, "sqlite");
+    }
 }

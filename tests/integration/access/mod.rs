@@ -14,7 +14,6 @@ mod cast;
 mod credentials;
 mod events;
 mod long;
-mod missed_events;
 mod model;
 mod observations;
 pub mod stream;
@@ -30,11 +29,6 @@ use world::{Fault, World};
 
 /// The number of random steps that follow a seed's opening.
 const STEPS: usize = 25;
-
-#[test]
-fn access_follows_the_model_on_one_node() {
-    run_seeds(1, 4);
-}
 
 /// The steps of a run, up to the one after which the server disagreed with the model.
 struct Failure {

@@ -23,8 +23,8 @@ use tables::{Column, Exception, Tables};
 use world::World;
 
 #[test]
-fn nothing_crosses_a_boundary_on_one_node() {
-    run(1, |column| !column.is_slow);
+fn nothing_crosses_the_sampled_boundaries() {
+    run(1, |column| column.is_sampled);
 }
 
 fn run(nodes: usize, is_selected: fn(&Column) -> bool) {
@@ -93,8 +93,8 @@ mod long {
     use super::*;
 
     #[test]
-    fn nothing_crosses_the_slow_columns() {
-        run(1, |column| column.is_slow);
+    fn nothing_crosses_the_other_boundaries() {
+        run(1, |column| !column.is_sampled);
     }
 
     #[test]

@@ -78,9 +78,9 @@ pub struct Column {
     /// Limits the column to the stanzas that a message filter can judge.
     #[serde(default)]
     pub only_filtered: bool,
-    /// Whether only the long form runs it.
+    /// Whether the short form also runs it.
     #[serde(default)]
-    pub is_slow: bool,
+    pub is_sampled: bool,
     /// Marks a column without a boundary. These rows must cross in it; if empty, every stanza.
     pub control: Option<Vec<String>>,
     #[serde(default)]

@@ -2,8 +2,7 @@
 //! a real PostgreSQL.
 
 mod archiving;
-mod deletion;
 mod faults;
 mod fixture;
+mod long;
 mod paging;
-mod races;

@@ -2,7 +2,6 @@
 //! resume-after-death), with real streams and paused time. No message is lost, none is delivered
 //! twice to one session, and each sender's messages stay in order.
 
-mod concurrent_resumption;
 mod deferred_writes;
 mod delayed_presence;
 mod delayed_rooms;
@@ -10,28 +9,17 @@ mod disconnects;
 mod equivalence;
 mod fan_out;
 mod inbox;
-mod links;
 mod liveness;
 mod long;
-mod missed_changes;
 mod node_failure;
 mod presence;
-mod pubsub;
-mod quorum;
 mod refused;
 mod rejections;
 mod removal;
-mod repeated_resumption;
 mod restarts;
 mod retry_order;
-mod room_access;
-mod rooms;
 mod servers;
 mod several_sessions;
-mod shared_data;
-mod slow_database;
-mod snapshot;
-mod stalled_login;
 mod transfer;
 mod unclustered;
 

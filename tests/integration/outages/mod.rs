@@ -8,12 +8,9 @@
 //!
 //! `MEERKAT_OUTAGE_SECONDS` sets the duration of an outage.
 
-mod components;
 mod live;
 mod load;
 mod long;
 mod pair;
 mod read_only;
-mod rollback;
-mod subscription;
 mod unavailable;

@@ -91,32 +91,36 @@ async fn a_lost_reply_alone_is_no_error() {
     );
 }
 
-/// By then its sender may have saved the message through another node.
-#[tokio::test]
-async fn a_request_that_arrives_after_it_was_reported_in_doubt_is_not_committed() {
-    let pair = Pair::new().await;
-    let trap = pair.proxy.arm("belated", Fault::Delay, Some(Route::Closed));
-    let doubt = pair.save_in_doubt("belated").await;
-    trap.release().await;
-    assert_eq!(pair.bodies().await, [""; 0]);
-    pair.reconnect();
-    assert_eq!(doubt.outcome().await, Outcome::Aborted);
-}
+mod long {
+    use super::*;
 
-#[tokio::test]
-async fn another_write_without_a_reply_is_in_doubt_and_stays() {
-    let pair = Pair::new().await;
-    pair.proxy
-        .arm("COMMIT", Fault::SwallowReply, Some(Route::Closed));
-    let created = create(&pair.proxied, "juliet@example.com").await;
-    assert_matches!(created, Err(StoreError::InDoubt(_)));
-    pair.reconnect();
-    eventually(async || pair.proxied.health().await).await;
-    assert!(
-        pair.proxied
-            .account(&bare("juliet@example.com"))
-            .await
-            .expect("reads")
-            .is_some()
-    );
+    /// By then its sender may have saved the message through another node.
+    #[tokio::test]
+    async fn a_request_that_arrives_after_it_was_reported_in_doubt_is_not_committed() {
+        let pair = Pair::new().await;
+        let trap = pair.proxy.arm("belated", Fault::Delay, Some(Route::Closed));
+        let doubt = pair.save_in_doubt("belated").await;
+        trap.release().await;
+        assert_eq!(pair.bodies().await, [""; 0]);
+        pair.reconnect();
+        assert_eq!(doubt.outcome().await, Outcome::Aborted);
+    }
+
+    #[tokio::test]
+    async fn another_write_without_a_reply_is_in_doubt_and_stays() {
+        let pair = Pair::new().await;
+        pair.proxy
+            .arm("COMMIT", Fault::SwallowReply, Some(Route::Closed));
+        let created = create(&pair.proxied, "juliet@example.com").await;
+        assert_matches!(created, Err(StoreError::InDoubt(_)));
+        pair.reconnect();
+        eventually(async || pair.proxied.health().await).await;
+        assert!(
+            pair.proxied
+                .account(&bare("juliet@example.com"))
+                .await
+                .expect("reads")
+                .is_some()
+        );
+    }
 }

@@ -20,13 +20,6 @@ const NAMES: [&str; 5] = [
 ];
 const STEPS: u64 = 400;
 
-#[tokio::test]
-async fn sqlite_matches_the_memory_store() {
-    for seed in 1..=3 {
-        agree(seed, Fixture::sqlite().await).await;
-    }
-}
-
 async fn agree(seed: u64, mut durable: Fixture) {
     let memory = Fixture::memory();
     let mut rng = Random::new(seed);
@@ -341,6 +334,13 @@ mod long {
     async fn postgres_matches_the_memory_store() {
         for seed in 1..=3 {
             agree(seed, Fixture::postgres().await).await;
+        }
+    }
+
+    #[tokio::test]
+    async fn sqlite_matches_the_memory_store() {
+        for seed in 1..=3 {
+            agree(seed, Fixture::sqlite().await).await;
         }
     }
 }

@@ -24,7 +24,7 @@ class AffectedTest(unittest.TestCase):
 
     def test_a_file_selects_its_own_parts(self):
         self.assertEqual(affected.parts(["server/backends/src/kafka/mod.rs"]), {"tests/kafka"})
-        self.assertEqual(affected.parts(["tests/integration/cold/races.rs", "tests/integration/ports.rs"]),
+        self.assertEqual(affected.parts(["tests/integration/cold/long/races.rs", "tests/integration/ports.rs"]),
                          {"tests/cold", "tests/ports"})
 
     def test_an_unknown_file_selects_everything(self):

@@ -56,9 +56,9 @@ LONG = Form(
     directory_users=2_000, rooms=100_000, flood_readers=600, scenario_strides=SOAK.scenario_strides | {"three-replicas": 8},
     timed=("chaos-sqlite", "failover"), patience=2,
     shipped=(*DEPLOYMENTS, "admin", "admin-console", "admin-organizations", "federation", "migration", "postgres-interop"))
-SHORT = replace(LONG, name="short", sqlite_kills=20, postgres_kills=5, operator_seeds=3, outage_seconds=None,
+SHORT = replace(LONG, name="short", sqlite_kills=10, postgres_kills=2, operator_seeds=1, outage_seconds=None,
                 timed=("chaos",), shipped=(), patience=1,
-                scenario_strides={"one-node": 1, "two-nodes": 4, "one-replica": 20})
+                scenario_strides={"one-node": 1, "two-nodes": 8, "one-replica": 20})
 
 
 def soak(seed: int | None = None) -> Form:

@@ -30,7 +30,7 @@ class Suite:
         return [test for test in self.tests if any(pattern in test for pattern in patterns)]
 
     def command(self, *options, tests=None):
-        # A filter such as `cold::` would also select `meerkatctl::cold::`.
+        # A filter such as `uploads::` would also select `meerkatctl::uploads::`.
         return [self.program.path, *options, "--exact", *(tests or self.tests)]
 
 

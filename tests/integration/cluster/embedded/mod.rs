@@ -8,7 +8,6 @@ mod forming;
 mod inspection;
 mod long;
 mod loop_disk;
-mod resizing;
 mod waiting;
 
 use std::path::PathBuf;

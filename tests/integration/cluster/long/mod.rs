@@ -3,5 +3,8 @@
 mod backup;
 mod cookie;
 mod directories;
+mod joining;
+mod refused;
 mod restarts;
 mod resumption;
+mod strangers;

@@ -23,50 +23,6 @@ const fn seconds(count: u64) -> Duration {
     Duration::from_secs(count)
 }
 
-#[test]
-fn users_are_served_under_random_faults() {
-    for_each_seed(async |seed| {
-        let database = [Database::Shared, Database::Replicated][seed as usize % 2];
-        let nodes = if seed % 5 == 4 { 5 } else { 3 };
-        let mut world = World::new(nodes, database, seed).await;
-        for _ in 0..FAULTS_PER_SEED {
-            let round_trip = Duration::from_millis(world.random.one_of(&[1, 1, 20, 80, 150]));
-            let lost_per_mille = world.random.one_of(&[0, 0, 10]);
-            let quiet = seconds(world.random.one_of(&[0, 0, 12]));
-            let time = seconds(world.random.one_of(&[2, 4, 8, 15, 35]));
-            let fault = world.random_fault();
-            println!(
-                "{:?}: {database:?}, round trip {round_trip:?}, {lost_per_mille} per mille lost, \
-                 quiet for {quiet:?}, {fault:?} for {time:?}, leader {}",
-                world.elapsed(),
-                world.leader(),
-            );
-            // Here a node reports its database from a probe, which may have met the previous fault.
-            if let Fault::None | Fault::RollingRestart = fault {
-                world.idle(seconds(10)).await;
-                world.converge().await;
-            }
-            world.set_network(round_trip, lost_per_mille);
-            world.idle(quiet).await;
-            let closed = world.total(|seen| seen.closed);
-            world.inject(fault, time).await;
-            world.chat(time, true).await;
-            if world.random.below(2) == 0 {
-                world.greet_a_newcomer().await;
-            }
-            if let Fault::None = fault {
-                assert_eq!(world.total(|seen| seen.closed), closed, "without a fault");
-            }
-            world.heal().await;
-            // The sync in progress and the next one stay slow, and must not meet the next fault.
-            if let Fault::SlowDisk(_, sync) = fault {
-                world.idle(2 * sync).await;
-            }
-            world.converge().await;
-        }
-    });
-}
-
 #[tokio::test(start_paused = true)]
 async fn quiet_cluster_serves_logins_across_regions() {
     let mut world = World::new(3, Database::Replicated, 1).await;
@@ -143,41 +99,6 @@ async fn last_node_keeps_its_clients_if_it_has_the_database() {
     let has_arrived = |world: &World| world.users[5].seen.lock().received.contains(&number);
     world.until("the message", has_arrived).await;
     assert_eq!(world.users[2].seen.lock().closed, 0);
-}
-
-#[tokio::test(start_paused = true)]
-async fn slow_node_is_taken_out_only_while_the_others_are_a_healthy_quorum() {
-    let mut world = World::new(3, Database::Shared, 1).await;
-    let slow = |index| Fault::SlowDisk(index, seconds(9));
-    world.inject(slow(1), Duration::ZERO).await;
-    world.chat(seconds(15), true).await;
-    assert_eq!(world.out_of_service(), [1]);
-    world.heal().await;
-    world.converge().await;
-
-    let all_slow = Fault::AllDisksSlow(Duration::from_millis(1_200));
-    world.inject(all_slow, Duration::ZERO).await;
-    for _ in 0..15 {
-        world.chat(seconds(1), true).await;
-        assert_eq!(world.out_of_service(), [0; 0]);
-    }
-    world.heal().await;
-    world.converge().await;
-}
-
-#[tokio::test(start_paused = true)]
-async fn node_without_the_database_is_taken_out_unless_all_lack_it() {
-    let mut world = World::new(3, Database::Shared, 1).await;
-    world.inject(Fault::LoseWholeDatabase, Duration::ZERO).await;
-    world.idle(seconds(12)).await;
-    world.heal().await;
-    world.converge().await;
-    assert_eq!(world.total(|seen| seen.closed), 0);
-    world.inject(Fault::LoseDatabase(1), Duration::ZERO).await;
-    let is_out = |world: &World| world.out_of_service() == [1];
-    assert!(world.until("the exclusion", is_out).await < seconds(10));
-    world.heal().await;
-    world.converge().await;
 }
 
 #[tokio::test(start_paused = true)]
@@ -269,5 +190,84 @@ mod long {
             let limit = Duration::from_millis(limit_ms);
             assert!(resumed <= limit && posted <= limit + Duration::from_millis(500));
         }
+    }
+
+    #[test]
+    fn users_are_served_under_random_faults() {
+        for_each_seed(async |seed| {
+            let database = [Database::Shared, Database::Replicated][seed as usize % 2];
+            let nodes = if seed % 5 == 4 { 5 } else { 3 };
+            let mut world = World::new(nodes, database, seed).await;
+            for _ in 0..FAULTS_PER_SEED {
+                let round_trip = Duration::from_millis(world.random.one_of(&[1, 1, 20, 80, 150]));
+                let lost_per_mille = world.random.one_of(&[0, 0, 10]);
+                let quiet = seconds(world.random.one_of(&[0, 0, 12]));
+                let time = seconds(world.random.one_of(&[2, 4, 8, 15, 35]));
+                let fault = world.random_fault();
+                println!(
+                    "{:?}: {database:?}, round trip {round_trip:?}, {lost_per_mille} per mille lost, \
+                     quiet for {quiet:?}, {fault:?} for {time:?}, leader {}",
+                    world.elapsed(),
+                    world.leader(),
+                );
+                // Here a node reports its database from a probe, which may have met the previous fault.
+                if let Fault::None | Fault::RollingRestart = fault {
+                    world.idle(seconds(10)).await;
+                    world.converge().await;
+                }
+                world.set_network(round_trip, lost_per_mille);
+                world.idle(quiet).await;
+                let closed = world.total(|seen| seen.closed);
+                world.inject(fault, time).await;
+                world.chat(time, true).await;
+                if world.random.below(2) == 0 {
+                    world.greet_a_newcomer().await;
+                }
+                if let Fault::None = fault {
+                    assert_eq!(world.total(|seen| seen.closed), closed, "without a fault");
+                }
+                world.heal().await;
+                // The sync in progress and the next one stay slow, and must not meet the next fault.
+                if let Fault::SlowDisk(_, sync) = fault {
+                    world.idle(2 * sync).await;
+                }
+                world.converge().await;
+            }
+        });
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn slow_node_is_taken_out_only_while_the_others_are_a_healthy_quorum() {
+        let mut world = World::new(3, Database::Shared, 1).await;
+        let slow = |index| Fault::SlowDisk(index, seconds(9));
+        world.inject(slow(1), Duration::ZERO).await;
+        world.chat(seconds(15), true).await;
+        assert_eq!(world.out_of_service(), [1]);
+        world.heal().await;
+        world.converge().await;
+
+        let all_slow = Fault::AllDisksSlow(Duration::from_millis(1_200));
+        world.inject(all_slow, Duration::ZERO).await;
+        for _ in 0..15 {
+            world.chat(seconds(1), true).await;
+            assert_eq!(world.out_of_service(), [0; 0]);
+        }
+        world.heal().await;
+        world.converge().await;
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn node_without_the_database_is_taken_out_unless_all_lack_it() {
+        let mut world = World::new(3, Database::Shared, 1).await;
+        world.inject(Fault::LoseWholeDatabase, Duration::ZERO).await;
+        world.idle(seconds(12)).await;
+        world.heal().await;
+        world.converge().await;
+        assert_eq!(world.total(|seen| seen.closed), 0);
+        world.inject(Fault::LoseDatabase(1), Duration::ZERO).await;
+        let is_out = |world: &World| world.out_of_service() == [1];
+        assert!(world.until("the exclusion", is_out).await < seconds(10));
+        world.heal().await;
+        world.converge().await;
     }
 }

@@ -1,4 +1,4 @@
-"""`meerkatctl doctor` behind a load balancer. tests/integration/meerkatctl/doctor_features.rs covers a single server."""
+"""`meerkatctl doctor` behind a load balancer. tests/integration/meerkatctl/long/doctor_features.rs covers a single server."""
 import lab
 from checks import long
 from checks.browsers import WEB_CLIENT, nginx

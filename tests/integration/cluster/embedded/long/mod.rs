@@ -5,4 +5,5 @@ mod flipped_bits;
 mod handover;
 mod large_copy;
 mod reconfiguring;
+mod resizing;
 mod reverts;

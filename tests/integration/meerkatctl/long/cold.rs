@@ -151,34 +151,28 @@ fn cold_commands_report_a_missing_cold_archive() {
     server.ctl(&["mam", "cold"]).wrong_usage();
 }
 
-mod long {
-    use super::*;
-
-    /// After a restart without the setting, messages in files on disk are still found, but no more are
-    /// moved.
-    #[test]
-    fn cold_messages_stay_readable_after_the_setting_is_removed() {
-        let mut server =
-            ProcessServer::start_with(&[("MEERKAT__MODULES__MAM__COLD__STORE", "disk")]);
-        exchange_messages(&server);
-        let before = page(&server, "romeo");
-        let unset = "modules.mam.cold.after_days is \"none\": specify the time with --before";
-        assert_eq!(server.ctl(&["mam", "cold", "move"]).refused(), unset);
+/// After a restart without the setting, messages in files on disk are still found, but no more are
+/// moved.
+#[test]
+fn cold_messages_stay_readable_after_the_setting_is_removed() {
+    let mut server = ProcessServer::start_with(&[("MEERKAT__MODULES__MAM__COLD__STORE", "disk")]);
+    exchange_messages(&server);
+    let before = page(&server, "romeo");
+    let unset = "modules.mam.cold.after_days is \"none\": specify the time with --before";
+    assert_eq!(server.ctl(&["mam", "cold", "move"]).refused(), unset);
+    server
+        .ctl(&["mam", "cold", "move", "--before", "2100-01-01"])
+        .done();
+    server.ctl(&["stop"]).done();
+    server.wait();
+    server.run(&[]);
+    server.started();
+    assert_eq!(page(&server, "romeo"), before);
+    let unset = "modules.mam.cold.store is not set, so there is no destination for the messages";
+    assert_eq!(
         server
             .ctl(&["mam", "cold", "move", "--before", "2100-01-01"])
-            .done();
-        server.ctl(&["stop"]).done();
-        server.wait();
-        server.run(&[]);
-        server.started();
-        assert_eq!(page(&server, "romeo"), before);
-        let unset =
-            "modules.mam.cold.store is not set, so there is no destination for the messages";
-        assert_eq!(
-            server
-                .ctl(&["mam", "cold", "move", "--before", "2100-01-01"])
-                .refused(),
-            unset
-        );
-    }
+            .refused(),
+        unset
+    );
 }

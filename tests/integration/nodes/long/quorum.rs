@@ -2,7 +2,7 @@
 
 use cluster::NodeId;
 
-use super::{
+use crate::nodes::{
     SETTLED, Servers, assert_all, bare, bodies, pause, resume_or_bind, scene, send, sessions,
 };
 
@@ -107,61 +107,57 @@ async fn transfer_fails_when_the_new_node_cannot_reach_the_leader() {
     assert_eq!(servers.nodes[2].router.local_sessions().len(), 0);
 }
 
-mod long {
-    use super::*;
-
-    /// The transfer is committed, but the new node learns of it only after giving up. The session ends
-    /// there, its messages go to the account's other sessions, and its unavailable presence is
-    /// broadcast.
-    #[tokio::test(start_paused = true)]
-    async fn session_ends_when_the_new_node_learns_of_the_transfer_too_late() {
-        let mut heard_too_late = 0;
-        for (lag, healed_after) in (0..6).zip([3_200, 6_000].into_iter().cycle()) {
-            let (servers, romeo, id, h) = scene().await;
-            let (mut phone, _) = servers.log_in(0, "juliet", "phone").await;
-            phone.all().await;
-            for number in 3..6 {
-                romeo
-                    .message("juliet@localhost/balcony", &format!("body {number}"))
-                    .await;
-            }
-            pause(50 + lag).await;
-            assert!(bodies(phone.all().await).is_empty());
-            let client = servers.authenticate(2, "juliet").await;
-            let has_it = |node: usize| {
-                let entries = servers.nodes[node].router.cluster().find(&bare("juliet"));
-                entries.iter().any(|entry| entry.session.node == NodeId(3))
-            };
-            let cut = async {
-                while !has_it(0) {
-                    pause(1).await;
-                }
-                servers.cluster.network.cut_one_way(NodeId(1), NodeId(3));
-                servers.cluster.network.cut_one_way(NodeId(2), NodeId(3));
-                pause(500).await;
-                let is_unheard = !has_it(2);
-                pause(healed_after - 500).await;
-                servers.cluster.network.heal();
-                is_unheard
-            };
-            let (resumed, is_unheard) = tokio::join!(servers.resume_as(client, &id, h), cut);
-            pause(20_000).await;
-            let when = format!("lag {lag}, healed after {healed_after} ms");
-            assert_eq!(resumed.is_err(), is_unheard, "{when}");
-            if !is_unheard {
-                continue;
-            }
-            heard_too_late += 1;
-            let got = phone.all().await;
-            assert_all(&bodies(got.clone()), 6, &when);
-            let ends = got
-                .iter()
-                .filter(|got| *got == "Unavailable juliet@localhost/balcony")
-                .count();
-            assert_eq!(ends, 1, "{when}: {got:?}");
-            assert_agreed(&servers, &when);
-            assert_eq!(servers.nodes[2].router.local_sessions().len(), 0, "{when}");
+/// The transfer is committed, but the new node learns of it only after giving up. The session ends
+/// there, its messages go to the account's other sessions, and its unavailable presence is
+/// broadcast.
+#[tokio::test(start_paused = true)]
+async fn session_ends_when_the_new_node_learns_of_the_transfer_too_late() {
+    let mut heard_too_late = 0;
+    for (lag, healed_after) in (0..6).zip([3_200, 6_000].into_iter().cycle()) {
+        let (servers, romeo, id, h) = scene().await;
+        let (mut phone, _) = servers.log_in(0, "juliet", "phone").await;
+        phone.all().await;
+        for number in 3..6 {
+            romeo
+                .message("juliet@localhost/balcony", &format!("body {number}"))
+                .await;
         }
-        assert!(heard_too_late > 0);
+        pause(50 + lag).await;
+        assert!(bodies(phone.all().await).is_empty());
+        let client = servers.authenticate(2, "juliet").await;
+        let has_it = |node: usize| {
+            let entries = servers.nodes[node].router.cluster().find(&bare("juliet"));
+            entries.iter().any(|entry| entry.session.node == NodeId(3))
+        };
+        let cut = async {
+            while !has_it(0) {
+                pause(1).await;
+            }
+            servers.cluster.network.cut_one_way(NodeId(1), NodeId(3));
+            servers.cluster.network.cut_one_way(NodeId(2), NodeId(3));
+            pause(500).await;
+            let is_unheard = !has_it(2);
+            pause(healed_after - 500).await;
+            servers.cluster.network.heal();
+            is_unheard
+        };
+        let (resumed, is_unheard) = tokio::join!(servers.resume_as(client, &id, h), cut);
+        pause(20_000).await;
+        let when = format!("lag {lag}, healed after {healed_after} ms");
+        assert_eq!(resumed.is_err(), is_unheard, "{when}");
+        if !is_unheard {
+            continue;
+        }
+        heard_too_late += 1;
+        let got = phone.all().await;
+        assert_all(&bodies(got.clone()), 6, &when);
+        let ends = got
+            .iter()
+            .filter(|got| *got == "Unavailable juliet@localhost/balcony")
+            .count();
+        assert_eq!(ends, 1, "{when}: {got:?}");
+        assert_agreed(&servers, &when);
+        assert_eq!(servers.nodes[2].router.local_sessions().len(), 0, "{when}");
     }
+    assert!(heard_too_late > 0);
 }

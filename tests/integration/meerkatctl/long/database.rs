@@ -200,84 +200,80 @@ fn a_postgres_database_is_created_served_and_checked() {
     }
 }
 
-mod long {
-    use super::*;
-
-    /// A server is paused (SIGSTOP) during a job. Its lease expires and another server takes it. The
-    /// server resumes and immediately has work to do, while it still assumes that it holds the lease.
-    #[test]
-    fn paused_server_does_not_run_a_job_after_losing_its_lease() {
-        let postgres = PostgresServer::start("fsync = off");
-        let runtime = tokio::runtime::Runtime::new().expect("a runtime");
-        let url = runtime.block_on(postgres.database());
-        let database = url
-            .rsplit('/')
-            .next()
-            .and_then(|name| name.split('?').next())
-            .expect("a name");
-        let execute = |sql: &str| runtime.block_on(postgres.execute(database, sql));
-        let variables = [
-            ("MEERKAT__STORAGE__MAIN", "postgres"),
-            ("MEERKAT__STORAGE__POSTGRES__URL", &*url),
-        ];
-        let mut server = ProcessServer::absent();
-        server.run(&variables);
-        server.started();
-        server.account("juliet");
-        until_expiry_is_leased(&server, &variables);
-        server.signal("-STOP");
-        execute(
+/// A server is paused (SIGSTOP) during a job. Its lease expires and another server takes it. The
+/// server resumes and immediately has work to do, while it still assumes that it holds the lease.
+#[test]
+fn paused_server_does_not_run_a_job_after_losing_its_lease() {
+    let postgres = PostgresServer::start("fsync = off");
+    let runtime = tokio::runtime::Runtime::new().expect("a runtime");
+    let url = runtime.block_on(postgres.database());
+    let database = url
+        .rsplit('/')
+        .next()
+        .and_then(|name| name.split('?').next())
+        .expect("a name");
+    let execute = |sql: &str| runtime.block_on(postgres.execute(database, sql));
+    let variables = [
+        ("MEERKAT__STORAGE__MAIN", "postgres"),
+        ("MEERKAT__STORAGE__POSTGRES__URL", &*url),
+    ];
+    let mut server = ProcessServer::absent();
+    server.run(&variables);
+    server.started();
+    server.account("juliet");
+    until_expiry_is_leased(&server, &variables);
+    server.signal("-STOP");
+    execute(
             "UPDATE lease SET until = clock_timestamp();
          SELECT meerkat_lease('expiry', 'another', 3600000);
          INSERT INTO file (name, owner, title, size, created, awaited_until, stored)
          SELECT '0123456789abcdef0123456789abcdef', number, 'a.txt', 1, now(), now() + interval '1 hour', true
          FROM account",
         );
-        server.signal("-CONT");
-        // Removing the account makes the file due for deletion and wakes the job.
-        server
-            .ctl(&["account", "removeUser", "--user", "juliet@localhost"])
-            .done();
-        for _ in 0..100 {
-            if server
-                .log()
-                .contains("the lease of expiry has expired or is held by another node")
-            {
-                break;
-            }
-            std::thread::sleep(std::time::Duration::from_millis(50));
+    server.signal("-CONT");
+    // Removing the account makes the file due for deletion and wakes the job.
+    server
+        .ctl(&["account", "removeUser", "--user", "juliet@localhost"])
+        .done();
+    for _ in 0..100 {
+        if server
+            .log()
+            .contains("the lease of expiry has expired or is held by another node")
+        {
+            break;
         }
-        // The statement fails if the file's row was deleted.
-        execute("DO $$ BEGIN ASSERT (SELECT count(*) FROM file WHERE owner IS NULL) = 1; END $$");
-        let status = db(&server, &variables, &["status"]).done();
-        assert!(
-            status.contains("job       expiry: another since"),
-            "{status}"
-        );
+        std::thread::sleep(std::time::Duration::from_millis(50));
     }
+    // The statement fails if the file's row was deleted.
+    execute("DO $$ BEGIN ASSERT (SELECT count(*) FROM file WHERE owner IS NULL) = 1; END $$");
+    let status = db(&server, &variables, &["status"]).done();
+    assert!(
+        status.contains("job       expiry: another since"),
+        "{status}"
+    );
+}
 
-    #[test]
-    fn a_server_waits_for_its_database_and_logs_it() {
-        let postgres = PostgresServer::stopped("");
-        let url = postgres.url("postgres");
-        let mut server = ProcessServer::absent();
-        server.run(&[
-            ("MEERKAT__STORAGE__MAIN", "postgres"),
-            ("MEERKAT__STORAGE__POSTGRES__URL", &url),
-        ]);
-        let location = format!(
-            "127.0.0.1:{} (storage.postgres.url) cannot be reached",
-            postgres.port()
-        );
-        server.wait_for_log(&location);
-        assert!(
-            server
-                .log()
-                .contains("waiting for the database to become available"),
-            "{}",
-            server.log()
-        );
-        postgres.control("start");
-        server.started();
-    }
+#[test]
+fn a_server_waits_for_its_database_and_logs_it() {
+    let postgres = PostgresServer::stopped("");
+    let url = postgres.url("postgres");
+    let mut server = ProcessServer::absent();
+    server.run(&[
+        ("MEERKAT__STORAGE__MAIN", "postgres"),
+        ("MEERKAT__STORAGE__POSTGRES__URL", &url),
+    ]);
+    let location = format!(
+        "127.0.0.1:{} (storage.postgres.url) cannot be reached",
+        postgres.port()
+    );
+    server.wait_for_log(&location);
+    assert!(
+        server
+            .log()
+            .contains("waiting for the database to become available"),
+        "{}",
+        server.log()
+    );
+    postgres.control("start");
+    server.started();
 }

@@ -16,7 +16,7 @@ use tokio::time::Instant;
 use xmpp_core::xml::Frame;
 use xmpp_core::{BareJid, Condition, Element, Kind, Stanza, Type, ns};
 
-use super::{Client, Servers, bare, for_each_seed, pause};
+use crate::nodes::{Client, Servers, bare, for_each_seed, pause};
 
 const USERS: usize = 6;
 const ROOMS: usize = 2;

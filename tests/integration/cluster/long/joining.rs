@@ -146,161 +146,157 @@ fn nodes_with_certificates_from_one_ca_form_a_cluster() {
         .for_each(|server| until(server, |server| up(server).len() == 2));
 }
 
-mod long {
-    use super::*;
-
-    /// Without the message, the join would hang with no explanation on either node.
-    #[test]
-    fn unresolvable_address_is_reported_on_both_nodes() {
-        let nodes = ProcessCluster::new(45);
-        let first = nodes.start(0);
-        first.started();
-        let mut second = ProcessServer::absent();
-        nodes.run(
-            &mut second,
-            1,
-            &[("MEERKAT__CLUSTER__ADVERTISE", "meerkat-1.invalid:4369")],
-        );
-        let expected = "failed to resolve meerkat-1.invalid:4369";
-        for server in [&first, &second] {
-            until(server, |server| server.log().contains(expected));
-        }
-        assert!(first.ctl(&["cluster", "list"]).done().contains(expected));
+/// Without the message, the join would hang with no explanation on either node.
+#[test]
+fn unresolvable_address_is_reported_on_both_nodes() {
+    let nodes = ProcessCluster::new(45);
+    let first = nodes.start(0);
+    first.started();
+    let mut second = ProcessServer::absent();
+    nodes.run(
+        &mut second,
+        1,
+        &[("MEERKAT__CLUSTER__ADVERTISE", "meerkat-1.invalid:4369")],
+    );
+    let expected = "failed to resolve meerkat-1.invalid:4369";
+    for server in [&first, &second] {
+        until(server, |server| server.log().contains(expected));
     }
+    assert!(first.ctl(&["cluster", "list"]).done().contains(expected));
+}
 
-    /// Seeds that have not joined yet get no join request, because each would add a timeout.
-    #[test]
-    fn only_joined_seed_is_found_in_time() {
-        let nodes = ProcessCluster::new(5);
-        let seeds = [1, 2, 3, 0].map(|number| nodes.address(number)).join(",");
-        let mut servers: Vec<ProcessServer> = (0..4).map(|_| ProcessServer::absent()).collect();
-        for number in 1..4 {
-            nodes.run(
-                &mut servers[usize::from(number)],
-                number,
-                &[("MEERKAT__CLUSTER__SEEDS", &seeds)],
-            );
-        }
-        servers[1..]
+/// Seeds that have not joined yet get no join request, because each would add a timeout.
+#[test]
+fn only_joined_seed_is_found_in_time() {
+    let nodes = ProcessCluster::new(5);
+    let seeds = [1, 2, 3, 0].map(|number| nodes.address(number)).join(",");
+    let mut servers: Vec<ProcessServer> = (0..4).map(|_| ProcessServer::absent()).collect();
+    for number in 1..4 {
+        nodes.run(
+            &mut servers[usize::from(number)],
+            number,
+            &[("MEERKAT__CLUSTER__SEEDS", &seeds)],
+        );
+    }
+    servers[1..]
+        .iter()
+        .for_each(|server| until(server, |server| server.socket().exists()));
+    let started = Instant::now();
+    nodes.run(&mut servers[0], 0, &[]);
+    servers.iter().for_each(ProcessServer::started);
+    speed::assert_under("joining", started.elapsed(), Duration::from_secs(20));
+}
+
+#[test]
+fn a_node_that_lost_its_disk_rejoins_with_a_new_id() {
+    let cluster = ProcessCluster::new(2);
+    let mut servers = cluster.joined(3);
+    let id = |server: &ProcessServer, number: u8| {
+        let nodes = up(server);
+        nodes
             .iter()
-            .for_each(|server| until(server, |server| server.socket().exists()));
-        let started = Instant::now();
-        nodes.run(&mut servers[0], 0, &[]);
-        servers.iter().for_each(ProcessServer::started);
-        speed::assert_under("joining", started.elapsed(), Duration::from_secs(20));
+            .find(|(_, name)| *name == ProcessCluster::name(number))
+            .map(|(id, _)| *id)
+    };
+    let before = id(&servers[0], 2).expect("the node is up");
+    stop(&mut servers[2]);
+    fs::remove_dir_all(servers[2].data()).expect("the directory exists");
+    cluster.run(&mut servers[2], 2, &[]);
+    servers[2].started();
+    for server in &servers {
+        until(server, |server| {
+            id(server, 2).is_some_and(|now| now > before)
+        });
+        until(server, |server| {
+            !server
+                .ctl(&["cluster", "list"])
+                .out
+                .contains(&format!("id {before},"))
+        });
     }
+}
 
-    #[test]
-    fn a_node_that_lost_its_disk_rejoins_with_a_new_id() {
-        let cluster = ProcessCluster::new(2);
-        let mut servers = cluster.joined(3);
-        let id = |server: &ProcessServer, number: u8| {
-            let nodes = up(server);
-            nodes
-                .iter()
-                .find(|(_, name)| *name == ProcessCluster::name(number))
-                .map(|(id, _)| *id)
-        };
-        let before = id(&servers[0], 2).expect("the node is up");
-        stop(&mut servers[2]);
-        fs::remove_dir_all(servers[2].data()).expect("the directory exists");
-        cluster.run(&mut servers[2], 2, &[]);
-        servers[2].started();
-        for server in &servers {
-            until(server, |server| {
-                id(server, 2).is_some_and(|now| now > before)
-            });
-            until(server, |server| {
-                !server
-                    .ctl(&["cluster", "list"])
-                    .out
-                    .contains(&format!("id {before},"))
-            });
-        }
+#[test]
+fn standalone_server_becomes_the_first_node_of_a_cluster() {
+    let nodes = ProcessCluster::new(3);
+    let mut first = ProcessServer::absent();
+    nodes.run(
+        &mut first,
+        0,
+        &[("MEERKAT_CLUSTER_BY_HOSTNAME", ""), ("CLUSTER_COOKIE", "")],
+    );
+    first.started();
+    first.account("romeo");
+    let own = ProcessCluster::name(0);
+    assert_eq!(
+        first.ctl(&["mnesia", "running_db_nodes"]).done(),
+        format!("['{own}']\n")
+    );
+    assert_eq!(lines(&first), [""; 0]);
+    stop(&mut first);
+    nodes.run(&mut first, 0, &[]);
+    first.started();
+    let second = nodes.start(1);
+    second.started();
+    until(&second, |server| up(server).len() == 2);
+    drop(BlockingClient::login(
+        second.client_port(),
+        "romeo",
+        "orchard",
+    ));
+}
+
+/// Follows the documentation of MongooseIM's container image.
+#[test]
+fn node_with_joining_disabled_accepts_nodes_that_join_it() {
+    let nodes = ProcessCluster::new(47);
+    let mut first = ProcessServer::absent();
+    let mut second = ProcessServer::absent();
+    let one = ProcessCluster::name(0);
+    let two = ProcessCluster::name(1);
+    nodes.run(&mut first, 0, &[("JOIN_CLUSTER", "false")]);
+    first.started();
+    assert_eq!(
+        lines(&first),
+        [
+            format!("Meerkat cluster primary node {one}"),
+            format!("Clustered {one} with {one}")
+        ]
+    );
+    nodes.run(&mut second, 1, &[("CLUSTER_WITH", &one)]);
+    second.started();
+    for server in [&first, &second] {
+        until(server, |server| up(server).len() == 2);
     }
+    assert_eq!(
+        first.ctl(&["mnesia", "running_db_nodes"]).done(),
+        format!("['{two}',\n '{one}']\n")
+    );
+    assert_eq!(
+        second.ctl(&["mnesia", "running_db_nodes"]).done(),
+        format!("['{one}',\n '{two}']\n")
+    );
+    // If a cluster already exists, the node stays outside it and logs that.
+    let mut third = ProcessServer::absent();
+    nodes.run(&mut third, 2, &[("JOIN_CLUSTER", "false")]);
+    third.started();
+    assert!(
+        third.log().contains("runs outside that cluster"),
+        "{}",
+        third.log()
+    );
+    assert_eq!(up(&first).len(), 2);
 
-    #[test]
-    fn standalone_server_becomes_the_first_node_of_a_cluster() {
-        let nodes = ProcessCluster::new(3);
-        let mut first = ProcessServer::absent();
-        nodes.run(
-            &mut first,
-            0,
-            &[("MEERKAT_CLUSTER_BY_HOSTNAME", ""), ("CLUSTER_COOKIE", "")],
-        );
-        first.started();
-        first.account("romeo");
-        let own = ProcessCluster::name(0);
-        assert_eq!(
-            first.ctl(&["mnesia", "running_db_nodes"]).done(),
-            format!("['{own}']\n")
-        );
-        assert_eq!(lines(&first), [""; 0]);
-        stop(&mut first);
-        nodes.run(&mut first, 0, &[]);
-        first.started();
-        let second = nodes.start(1);
-        second.started();
-        until(&second, |server| up(server).len() == 2);
-        drop(BlockingClient::login(
-            second.client_port(),
-            "romeo",
-            "orchard",
-        ));
-    }
-
-    /// Follows the documentation of MongooseIM's container image.
-    #[test]
-    fn node_with_joining_disabled_accepts_nodes_that_join_it() {
-        let nodes = ProcessCluster::new(47);
-        let mut first = ProcessServer::absent();
-        let mut second = ProcessServer::absent();
-        let one = ProcessCluster::name(0);
-        let two = ProcessCluster::name(1);
-        nodes.run(&mut first, 0, &[("JOIN_CLUSTER", "false")]);
-        first.started();
-        assert_eq!(
-            lines(&first),
-            [
-                format!("Meerkat cluster primary node {one}"),
-                format!("Clustered {one} with {one}")
-            ]
-        );
-        nodes.run(&mut second, 1, &[("CLUSTER_WITH", &one)]);
-        second.started();
-        for server in [&first, &second] {
-            until(server, |server| up(server).len() == 2);
-        }
-        assert_eq!(
-            first.ctl(&["mnesia", "running_db_nodes"]).done(),
-            format!("['{two}',\n '{one}']\n")
-        );
-        assert_eq!(
-            second.ctl(&["mnesia", "running_db_nodes"]).done(),
-            format!("['{one}',\n '{two}']\n")
-        );
-        // If a cluster already exists, the node stays outside it and logs that.
-        let mut third = ProcessServer::absent();
-        nodes.run(&mut third, 2, &[("JOIN_CLUSTER", "false")]);
-        third.started();
-        assert!(
-            third.log().contains("runs outside that cluster"),
-            "{}",
-            third.log()
-        );
-        assert_eq!(up(&first).len(), 2);
-
-        second.ctl(&["cluster", "leave"]).done();
-        assert_eq!(
-            second.ctl(&["mnesia", "running_db_nodes"]).done(),
-            format!("['{two}']\n")
-        );
-        assert_eq!(
-            second.json(&["cluster", "list"])["cluster"]["list"]
-                .as_array()
-                .map(Vec::len),
-            Some(1)
-        );
-        until(&first, |server| up(server).len() == 1);
-    }
+    second.ctl(&["cluster", "leave"]).done();
+    assert_eq!(
+        second.ctl(&["mnesia", "running_db_nodes"]).done(),
+        format!("['{two}']\n")
+    );
+    assert_eq!(
+        second.json(&["cluster", "list"])["cluster"]["list"]
+            .as_array()
+            .map(Vec::len),
+        Some(1)
+    );
+    until(&first, |server| up(server).len() == 1);
 }

@@ -13,8 +13,8 @@ use rand::prelude::*;
 use xmpp_core::xml::Frame;
 use xmpp_core::{BareJid, Type, ns};
 
-use super::servers::LONG_FAULT_MILLIS;
-use super::{Client, Servers, pause};
+use crate::nodes::servers::LONG_FAULT_MILLIS;
+use crate::nodes::{Client, Servers, pause};
 
 const NODES: [&str; 3] = ["mood", "nick", "tune"];
 
@@ -203,19 +203,15 @@ async fn slow_client_keeps_its_session_and_gets_the_newest_items() {
     );
 }
 
-mod long {
-    use super::*;
-
-    #[test]
-    fn notifications_survive_partitions_node_failures_and_stalls() {
-        // The remainder of a storm's seed selects one of the three faults.
-        for seed in seeds(0..2).flat_map(|round| 3 * round..3 * round + 3) {
-            println!("seed {seed}, MEERKAT_SEED={}", seed / 3);
-            let runtime = tokio::runtime::Builder::new_current_thread()
-                .enable_all()
-                .start_paused(true)
-                .build();
-            runtime.expect("a runtime").block_on(storm(seed));
-        }
+#[test]
+fn notifications_survive_partitions_node_failures_and_stalls() {
+    // The remainder of a storm's seed selects one of the three faults.
+    for seed in seeds(0..2).flat_map(|round| 3 * round..3 * round + 3) {
+        println!("seed {seed}, MEERKAT_SEED={}", seed / 3);
+        let runtime = tokio::runtime::Builder::new_current_thread()
+            .enable_all()
+            .start_paused(true)
+            .build();
+        runtime.expect("a runtime").block_on(storm(seed));
     }
 }

@@ -95,50 +95,46 @@ fn data_in_sqlite_stays_in_use_with_a_warning() {
     );
 }
 
-mod long {
-    use super::*;
-
-    #[test]
-    fn a_url_selects_postgres_when_sqlite_has_no_data() {
-        let postgres = PostgresServer::start("fsync = off");
-        let url = tokio::runtime::Runtime::new()
-            .expect("a runtime")
-            .block_on(postgres.database());
-        // A first start without the URL leaves an empty database.
-        let mut server = ProcessServer::start();
-        let file = server.file("url", &url);
-        let variables = [(
-            "MEERKAT__STORAGE__POSTGRES__URL_FILE",
-            file.to_str().expect("UTF-8"),
-        )];
-        restart(&mut server, &variables);
-        server.account("juliet");
-        let log = server.log();
-        assert!(
-            log.contains("the main store is PostgreSQL") && log.contains("  store     PostgreSQL"),
-            "{log}"
-        );
-        assert!(!log.contains(WARNING), "{log}");
-        let status = tool(&server, &variables, &["db", "status"]).done();
-        assert!(
-            status.starts_with("store     postgres") && status.contains("accounts  1\n"),
-            "{status}"
-        );
-        assert!(
-            check(&server, &variables)
-                .done()
-                .contains("main = \"postgres\"")
-        );
-        assert!(
-            check(&ProcessServer::absent(), &variables)
-                .done()
-                .contains("main = \"postgres\"")
-        );
-        assert!(
-            !server
-                .ctl(&["server", "reload"])
-                .done()
-                .contains("storage.main")
-        );
-    }
+#[test]
+fn a_url_selects_postgres_when_sqlite_has_no_data() {
+    let postgres = PostgresServer::start("fsync = off");
+    let url = tokio::runtime::Runtime::new()
+        .expect("a runtime")
+        .block_on(postgres.database());
+    // A first start without the URL leaves an empty database.
+    let mut server = ProcessServer::start();
+    let file = server.file("url", &url);
+    let variables = [(
+        "MEERKAT__STORAGE__POSTGRES__URL_FILE",
+        file.to_str().expect("UTF-8"),
+    )];
+    restart(&mut server, &variables);
+    server.account("juliet");
+    let log = server.log();
+    assert!(
+        log.contains("the main store is PostgreSQL") && log.contains("  store     PostgreSQL"),
+        "{log}"
+    );
+    assert!(!log.contains(WARNING), "{log}");
+    let status = tool(&server, &variables, &["db", "status"]).done();
+    assert!(
+        status.starts_with("store     postgres") && status.contains("accounts  1\n"),
+        "{status}"
+    );
+    assert!(
+        check(&server, &variables)
+            .done()
+            .contains("main = \"postgres\"")
+    );
+    assert!(
+        check(&ProcessServer::absent(), &variables)
+            .done()
+            .contains("main = \"postgres\"")
+    );
+    assert!(
+        !server
+            .ctl(&["server", "reload"])
+            .done()
+            .contains("storage.main")
+    );
 }

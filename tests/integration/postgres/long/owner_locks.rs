@@ -264,52 +264,47 @@ async fn a_batch_larger_than_a_block_of_ids_shares_none_with_the_next() {
     }
 }
 
-mod long {
-    use super::*;
+/// Together they commit ten times as often as one node.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn fifty_nodes_commit_in_time() {
+    let writers = Writers::start(50, Duration::from_millis(20)).await;
+    let one = writers.commit_rate(1, Duration::from_secs(1)).await;
+    let fifty = writers.commit_rate(50, Duration::from_secs(3)).await;
+    let factor = if speed::is_checked() { 10.0 } else { 0.0 };
+    assert!(fifty > factor * one, "{fifty:.0} and {one:.0} commits/s");
+}
 
-    /// Together they commit ten times as often as one node.
-    #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-    async fn fifty_nodes_commit_in_time() {
-        let writers = Writers::start(50, Duration::from_millis(20)).await;
-        let one = writers.commit_rate(1, Duration::from_secs(1)).await;
-        let fifty = writers.commit_rate(50, Duration::from_secs(3)).await;
-        let factor = if speed::is_checked() { 10.0 } else { 0.0 };
-        assert!(fifty > factor * one, "{fifty:.0} and {one:.0} commits/s");
-    }
+#[tokio::test]
+async fn a_batch_that_exceeds_the_lock_table_takes_the_global_lock_and_doctor_warns() {
+    let server =
+        PostgresServer::start("fsync = off\nmax_connections = 20\nmax_locks_per_transaction = 32");
+    let mut database = Database::at(server.url("postgres")).await;
+    database.begin_save_for_romeo().await;
+    let messages = (2..2_000).map(AccountNumber).map(|owner| NewMessage {
+        time: 1,
+        owners: [Owner::queued(owner)].into_iter().collect(),
+        stanza: "many".into(),
+    });
+    let (store, messages) = (database.store.clone(), messages.collect());
+    let saving = tokio::spawn(async move { store.save(messages).await });
+    database.until_blocked(1).await;
+    database.execute("COMMIT").await;
+    saving.await.expect("ends").expect("saves");
+    assert!(waiting(&database.store, NURSE).await.contains_key("many"));
 
-    #[tokio::test]
-    async fn a_batch_that_exceeds_the_lock_table_takes_the_global_lock_and_doctor_warns() {
-        let server = PostgresServer::start(
-            "fsync = off\nmax_connections = 20\nmax_locks_per_transaction = 32",
-        );
-        let mut database = Database::at(server.url("postgres")).await;
-        database.begin_save_for_romeo().await;
-        let messages = (2..2_000).map(AccountNumber).map(|owner| NewMessage {
-            time: 1,
-            owners: [Owner::queued(owner)].into_iter().collect(),
-            stanza: "many".into(),
-        });
-        let (store, messages) = (database.store.clone(), messages.collect());
-        let saving = tokio::spawn(async move { store.save(messages).await });
-        database.until_blocked(1).await;
-        database.execute("COMMIT").await;
-        saving.await.expect("ends").expect("saves");
-        assert!(waiting(&database.store, NURSE).await.contains_key("many"));
-
-        let findings = diagnose::examine(&options(&database.url)).await;
-        let finding = findings
-            .iter()
-            .find(|finding| {
-                finding
-                    .seen
-                    .contains("each running node can lock 160 accounts")
-            })
-            .expect("doctor warns");
-        assert_eq!(finding.level, Level::Warning);
-        let advice = finding.advice.as_deref().unwrap_or_default();
-        assert!(
-            advice.contains("max_locks_per_transaction = 256"),
-            "{advice}"
-        );
-    }
+    let findings = diagnose::examine(&options(&database.url)).await;
+    let finding = findings
+        .iter()
+        .find(|finding| {
+            finding
+                .seen
+                .contains("each running node can lock 160 accounts")
+        })
+        .expect("doctor warns");
+    assert_eq!(finding.level, Level::Warning);
+    let advice = finding.advice.as_deref().unwrap_or_default();
+    assert!(
+        advice.contains("max_locks_per_transaction = 256"),
+        "{advice}"
+    );
 }

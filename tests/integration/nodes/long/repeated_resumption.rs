@@ -9,7 +9,7 @@ use meerkat_tests::random::Random;
 use meerkat_tests::seeds::seeds;
 use xmpp_core::{Kind, Stanza, Type, ns};
 
-use super::{Servers, pause};
+use crate::nodes::{Servers, pause};
 
 async fn follow(seed: u64) {
     const MESSAGES: u64 = 500;
@@ -165,14 +165,10 @@ fn note_of_each(stanza: &Stanza, got: &mut BTreeMap<String, Vec<u64>>) {
     }
 }
 
-mod long {
-    use super::*;
-
-    /// `MEERKAT_SEED` runs one seed, and `MEERKAT_SEEDS` sets the number of seeds.
-    #[tokio::test(start_paused = true)]
-    async fn messages_arrive_in_order_across_repeated_resumptions() {
-        for seed in seeds(0..5) {
-            follow(seed).await;
-        }
+/// `MEERKAT_SEED` runs one seed, and `MEERKAT_SEEDS` sets the number of seeds.
+#[tokio::test(start_paused = true)]
+async fn messages_arrive_in_order_across_repeated_resumptions() {
+    for seed in seeds(0..5) {
+        follow(seed).await;
     }
 }

@@ -7,7 +7,7 @@ use meerkat_storage::{Archive, Users};
 use meerkat_tests::client::Client;
 use serde_json::{Value, json};
 
-use super::{Servers, bare, pause};
+use crate::nodes::{Servers, bare, pause};
 
 const JULIET: &str = "juliet@localhost";
 const ROMEO: &str = "romeo@localhost";

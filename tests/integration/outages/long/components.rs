@@ -94,43 +94,38 @@ async fn read_until(gateway: &mut Client, expected: &str) -> String {
     text.expect(expected).expect("an open stream")
 }
 
-mod long {
-    use super::*;
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_message_from_a_component_that_never_reached_the_database_is_saved_again() {
+    from_the_component(Fault::Delay).await;
+}
 
-    #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-    async fn a_message_from_a_component_that_never_reached_the_database_is_saved_again() {
-        from_the_component(Fault::Delay).await;
-    }
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_committed_message_to_a_component_is_delivered_late_and_once() {
+    let Fixture {
+        proxy,
+        live,
+        mut juliet,
+        mut gateway,
+    } = Fixture::start().await;
+    let message =
+        |body| format!("<message to='romeo@{GATEWAY}' type='chat'><body>{body}</body></message>");
 
-    #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-    async fn a_committed_message_to_a_component_is_delivered_late_and_once() {
-        let Fixture {
-            proxy,
-            live,
-            mut juliet,
-            mut gateway,
-        } = Fixture::start().await;
-        let message = |body| {
-            format!("<message to='romeo@{GATEWAY}' type='chat'><body>{body}</body></message>")
-        };
+    proxy.arm("unanswered", Fault::SwallowReply, Some(Route::Closed));
+    juliet.must_send(&message("unanswered")).await;
+    let answer = juliet
+        .until(|frame| matches!(frame, Frame::Stanza(stanza) if stanza.is_error()))
+        .await;
+    assert!(answer.is_none(), "the sender got an error");
+    proxy.route(Route::To(PostgresServer::shared().port()));
 
-        proxy.arm("unanswered", Fault::SwallowReply, Some(Route::Closed));
-        juliet.must_send(&message("unanswered")).await;
-        let answer = juliet
-            .until(|frame| matches!(frame, Frame::Stanza(stanza) if stanza.is_error()))
-            .await;
-        assert!(answer.is_none(), "the sender got an error");
-        proxy.route(Route::To(PostgresServer::shared().port()));
-
-        read_until(&mut gateway, "unanswered").await;
-        login(live.address, "juliet")
+    read_until(&mut gateway, "unanswered").await;
+    login(live.address, "juliet")
+        .await
+        .must_send(&message("the end"))
+        .await;
+    assert!(
+        !read_until(&mut gateway, "the end")
             .await
-            .must_send(&message("the end"))
-            .await;
-        assert!(
-            !read_until(&mut gateway, "the end")
-                .await
-                .contains("unanswered")
-        );
-    }
+            .contains("unanswered")
+    );
 }

@@ -144,121 +144,116 @@ async fn retention_writes_only_for_accounts_with_expired_messages() {
     assert!((2..5).contains(&writes), "{writes}");
 }
 
-mod long {
-    use super::*;
-
-    /// An interrupted build has left an invalid index, and the new build outlasts the lease.
-    #[tokio::test]
-    async fn partition_job_ends_under_a_lease_of_one_second() {
-        let url = PostgresServer::prepared().await;
-        let store = open_with_short_timeouts(&url).await;
-        let (romeo, juliet) = pair(&store).await;
-        aged(&url, 2, romeo, juliet).await;
-        let slow = "CREATE INDEX waiting_by_id ON waiting ((id + 0));
+/// An interrupted build has left an invalid index, and the new build outlasts the lease.
+#[tokio::test]
+async fn partition_job_ends_under_a_lease_of_one_second() {
+    let url = PostgresServer::prepared().await;
+    let store = open_with_short_timeouts(&url).await;
+    let (romeo, juliet) = pair(&store).await;
+    aged(&url, 2, romeo, juliet).await;
+    let slow = "CREATE INDEX waiting_by_id ON waiting ((id + 0));
         UPDATE pg_index SET indisvalid = false WHERE indexrelid = 'waiting_by_id'::regclass;
         CREATE FUNCTION slow() RETURNS event_trigger LANGUAGE plpgsql AS $$ BEGIN PERFORM pg_sleep(3); END $$;
         CREATE EVENT TRIGGER slow ON ddl_command_end WHEN TAG IN ('CREATE INDEX') EXECUTE FUNCTION slow()";
-        execute(&url, slow).await;
-        let all = keep(month(&url, 0).await);
-        let mut job_lease = JobLease::new(store.clone(), Job::Partitions, "test".into())
-            .with_duration(Duration::from_secs(1));
-        let held = job_lease
-            .acquire()
-            .await
-            .expect("asks")
-            .expect("it is free");
-        let _renewal = job_lease.renew_in_background();
-        let report = store.maintain_archives(&held, &all).await;
-        assert_eq!(report.expect("maintains").dropped.len(), 2);
-        let invalid = "SELECT count(*) FROM pg_index WHERE NOT indisvalid";
-        assert_eq!(number(&url, invalid).await, 0);
+    execute(&url, slow).await;
+    let all = keep(month(&url, 0).await);
+    let mut job_lease = JobLease::new(store.clone(), Job::Partitions, "test".into())
+        .with_duration(Duration::from_secs(1));
+    let held = job_lease
+        .acquire()
+        .await
+        .expect("asks")
+        .expect("it is free");
+    let _renewal = job_lease.renew_in_background();
+    let report = store.maintain_archives(&held, &all).await;
+    assert_eq!(report.expect("maintains").dropped.len(), 2);
+    let invalid = "SELECT count(*) FROM pg_index WHERE NOT indisvalid";
+    assert_eq!(number(&url, invalid).await, 0);
+}
+
+#[tokio::test]
+async fn large_month_is_split_into_days() {
+    let server = PostgresServer::shared();
+    let url = server.database().await;
+    let mut options = options(&url);
+    options.partition_bytes = 1;
+    let store = Postgres::open(options.clone()).await.expect("opens");
+    let (romeo, juliet) = pair(&store).await;
+    let held = lease(&store).await;
+    let keep_all = RetentionPolicy::default();
+    let next_month = month(&url, -2).await;
+    set_clock(&url, next_month - DAY / 2).await;
+    let save = async |time| {
+        let drafts = vec![draft(time, &[(romeo, ARCHIVED), (juliet, QUEUED)])];
+        store.save(drafts).await.expect("saves")[0]
+    };
+    let mut ids = vec![save(next_month - DAY / 2).await];
+    for day in 0..3 {
+        let report = store.maintain_archives(&held, &keep_all).await;
+        let created = report.expect("maintains").created;
+        // Three days exist in advance, and one partition has the remainder of the month.
+        let remainder = format!("_{:02}", day + 4);
+        assert!(created.last().expect("days").ends_with(&remainder));
+        let noon = next_month + day * DAY + DAY / 2;
+        set_clock(&url, noon).await;
+        ids.push(save(noon).await);
     }
+    assert_eq!(archive(&store, romeo).await, ids);
 
-    #[tokio::test]
-    async fn large_month_is_split_into_days() {
-        let server = PostgresServer::shared();
-        let url = server.database().await;
-        let mut options = options(&url);
-        options.partition_bytes = 1;
-        let store = Postgres::open(options.clone()).await.expect("opens");
-        let (romeo, juliet) = pair(&store).await;
-        let held = lease(&store).await;
-        let keep_all = RetentionPolicy::default();
-        let next_month = month(&url, -2).await;
-        set_clock(&url, next_month - DAY / 2).await;
-        let save = async |time| {
-            let drafts = vec![draft(time, &[(romeo, ARCHIVED), (juliet, QUEUED)])];
-            store.save(drafts).await.expect("saves")[0]
-        };
-        let mut ids = vec![save(next_month - DAY / 2).await];
-        for day in 0..3 {
-            let report = store.maintain_archives(&held, &keep_all).await;
-            let created = report.expect("maintains").created;
-            // Three days exist in advance, and one partition has the remainder of the month.
-            let remainder = format!("_{:02}", day + 4);
-            assert!(created.last().expect("days").ends_with(&remainder));
-            let noon = next_month + day * DAY + DAY / 2;
-            set_clock(&url, noon).await;
-            ids.push(save(noon).await);
-        }
-        assert_eq!(archive(&store, romeo).await, ids);
+    // The current day is kept, whatever the cutoff is.
+    let report = store.maintain_archives(&held, &keep(u64::MAX)).await;
+    let report = report.expect("maintains");
+    assert_eq!((report.dropped.len(), report.still_queued), (3, 3));
+    assert!(names(&url).await[1].ends_with("_03"));
+    assert_eq!(store.oldest_partition_days().await, Ok(Some(1)));
+    assert_eq!(archive(&store, romeo).await, ids[3..]);
+    let findings = tools::check(&options).await.expect("checks");
+    assert!(
+        findings.iter().all(|line| line.contains(" is off: ")),
+        "{findings:?}"
+    );
+    store.close().await;
 
-        // The current day is kept, whatever the cutoff is.
-        let report = store.maintain_archives(&held, &keep(u64::MAX)).await;
-        let report = report.expect("maintains");
-        assert_eq!((report.dropped.len(), report.still_queued), (3, 3));
-        assert!(names(&url).await[1].ends_with("_03"));
-        assert_eq!(store.oldest_partition_days().await, Ok(Some(1)));
-        assert_eq!(archive(&store, romeo).await, ids[3..]);
-        let findings = tools::check(&options).await.expect("checks");
-        assert!(
-            findings.iter().all(|line| line.contains(" is off: ")),
-            "{findings:?}"
-        );
-        store.close().await;
+    let restored = server.database().await;
+    let copy = format!("pg_dump \"$URL\" | psql -qX -v ON_ERROR_STOP=1 '{restored}'");
+    PostgresServer::shell(&copy, Path::new("/"), &url);
+    let store = open(&restored).await;
+    assert_eq!(queued(&store, juliet).await, ids);
+    assert_eq!(archive(&store, romeo).await, ids[3..]);
+    assert_eq!(store.verify_archives().await.expect("reads").faults(), 0);
+}
 
-        let restored = server.database().await;
-        let copy = format!("pg_dump \"$URL\" | psql -qX -v ON_ERROR_STOP=1 '{restored}'");
-        PostgresServer::shell(&copy, Path::new("/"), &url);
-        let store = open(&restored).await;
-        assert_eq!(queued(&store, juliet).await, ids);
-        assert_eq!(archive(&store, romeo).await, ids[3..]);
-        assert_eq!(store.verify_archives().await.expect("reads").faults(), 0);
-    }
-
-    #[tokio::test]
-    async fn drop_reads_neither_its_whole_partition_nor_all_queues() {
-        let server =
-            PostgresServer::start("fsync = off\nautovacuum = off\nlog_min_messages = debug1");
-        let url = server.url("postgres");
-        let store = open(&url).await;
-        let (romeo, juliet) = pair(&store).await;
-        aged(&url, 2, romeo, juliet).await;
-        let ballast = "INSERT INTO message SELECT n, 'epoch', '{1}', '' FROM generate_series(1, 10000) AS n;
+#[tokio::test]
+async fn drop_reads_neither_its_whole_partition_nor_all_queues() {
+    let server = PostgresServer::start("fsync = off\nautovacuum = off\nlog_min_messages = debug1");
+    let url = server.url("postgres");
+    let store = open(&url).await;
+    let (romeo, juliet) = pair(&store).await;
+    aged(&url, 2, romeo, juliet).await;
+    let ballast = "INSERT INTO message SELECT n, 'epoch', '{1}', '' FROM generate_series(1, 10000) AS n;
         INSERT INTO message SELECT last_value - n, now(), NULL, '' FROM message_id, generate_series(1, 10000) AS n;
         INSERT INTO waiting SELECT 1, last_value - n, 0 FROM message_id, generate_series(1, 10000) AS n";
-        execute(&url, ballast).await;
-        let all = keep(month(&url, 0).await);
-        let before = queued(&store, juliet).await;
+    execute(&url, ballast).await;
+    let all = keep(month(&url, 0).await);
+    let before = queued(&store, juliet).await;
 
-        // Without the lease the job stops before the drop, which would discard the statistics.
-        let lost = lease(&store).await;
-        store.release(&lost).await.expect("releases");
-        let refused = store.maintain_archives(&lost, &all).await;
-        assert_matches!(refused, Err(StoreError::Conflict(_)));
-        close(&store, &url).await;
-        let read = number(&url, MESSAGE_READS).await;
-        assert!((1_000..1_500).contains(&read), "{read} messages");
+    // Without the lease the job stops before the drop, which would discard the statistics.
+    let lost = lease(&store).await;
+    store.release(&lost).await.expect("releases");
+    let refused = store.maintain_archives(&lost, &all).await;
+    assert_matches!(refused, Err(StoreError::Conflict(_)));
+    close(&store, &url).await;
+    let read = number(&url, MESSAGE_READS).await;
+    assert!((1_000..1_500).contains(&read), "{read} messages");
 
-        execute(&url, "SELECT pg_stat_reset()").await;
-        let store = open(&url).await;
-        let report = store.maintain_archives(&lease(&store).await, &all).await;
-        assert_eq!(report.expect("maintains").still_queued, 60);
-        assert_eq!(queued(&store, juliet).await, before);
-        close(&store, &url).await;
-        let read = number(&url, QUEUE_READS).await;
-        assert!((60..500).contains(&read), "{read} queue entries");
-        let proven = "partition constraint for table \"message_kept\" is implied by existing";
-        assert_eq!(server.log().matches(proven).count(), 2);
-    }
+    execute(&url, "SELECT pg_stat_reset()").await;
+    let store = open(&url).await;
+    let report = store.maintain_archives(&lease(&store).await, &all).await;
+    assert_eq!(report.expect("maintains").still_queued, 60);
+    assert_eq!(queued(&store, juliet).await, before);
+    close(&store, &url).await;
+    let read = number(&url, QUEUE_READS).await;
+    assert!((60..500).contains(&read), "{read} queue entries");
+    let proven = "partition constraint for table \"message_kept\" is implied by existing";
+    assert_eq!(server.log().matches(proven).count(), 2);
 }

@@ -24,7 +24,7 @@ use tokio::sync::watch;
 use tokio::time::Instant;
 use xmpp_core::Jid;
 
-use super::{Servers, pause};
+use crate::nodes::{Servers, pause};
 
 const MIRRORED: [&str; 6] = [
     "domains",

@@ -3,7 +3,7 @@
 use cluster::NodeId;
 use xmpp_core::{BareJid, Kind, Type, ns};
 
-use super::{Servers, pause};
+use crate::nodes::{Servers, pause};
 
 const ROOM: &str = "hall@conference.localhost";
 

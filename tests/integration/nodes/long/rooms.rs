@@ -12,8 +12,8 @@ use rand::prelude::*;
 use xmpp_core::xml::Frame;
 use xmpp_core::{BareJid, Kind, Stanza, Type, ns};
 
-use super::servers::LONG_FAULT_MILLIS;
-use super::{Client, Servers, for_each_seed, pause};
+use crate::nodes::servers::LONG_FAULT_MILLIS;
+use crate::nodes::{Client, Servers, for_each_seed, pause};
 
 const ROOMS: usize = 4;
 
@@ -347,43 +347,39 @@ async fn first_join_after_a_long_partition_succeeds() {
     );
 }
 
-mod long {
-    use super::*;
+#[test]
+fn rooms_survive_a_network_partition() {
+    storms(Fault::Partition);
+}
 
-    #[test]
-    fn rooms_survive_a_network_partition() {
-        storms(Fault::Partition);
+#[test]
+fn rooms_survive_a_stalled_node() {
+    storms(Fault::Stall);
+}
+
+#[tokio::test(start_paused = true)]
+async fn slow_client_in_200_rooms_keeps_its_session_and_misses_no_message() {
+    let servers = Servers::with(2, |config| {
+        (
+            config.modules.muc.lock_new_rooms,
+            config.limits.mailbox_stanzas,
+        ) = (false, 100);
+        config.limits.bytes_per_second = meerkat_config::Limit::None;
+    })
+    .await;
+    let mut talker = Occupant::join(&servers, 0, 200).await;
+    let mut deaf = Occupant::join(&servers, 1, 200).await;
+    for number in 0..1_000 {
+        talker
+            .send_message(number % 200, number.to_string(), &"a".repeat(1_000))
+            .await;
+        talker.read(10).await;
     }
-
-    #[test]
-    fn rooms_survive_a_stalled_node() {
-        storms(Fault::Stall);
-    }
-
-    #[tokio::test(start_paused = true)]
-    async fn slow_client_in_200_rooms_keeps_its_session_and_misses_no_message() {
-        let servers = Servers::with(2, |config| {
-            (
-                config.modules.muc.lock_new_rooms,
-                config.limits.mailbox_stanzas,
-            ) = (false, 100);
-            config.limits.bytes_per_second = meerkat_config::Limit::None;
-        })
-        .await;
-        let mut talker = Occupant::join(&servers, 0, 200).await;
-        let mut deaf = Occupant::join(&servers, 1, 200).await;
-        for number in 0..1_000 {
-            talker
-                .send_message(number % 200, number.to_string(), &"a".repeat(1_000))
-                .await;
-            talker.read(10).await;
-        }
-        talker.read(100).await;
-        assert_eq!((talker.unanswered.len(), talker.refused), (0, 0));
-        deaf.read(3_000).await;
-        for room in (0..200).map(room) {
-            assert_eq!(deaf.screens[&room].messages, archive(&servers, &room).await);
-            assert_eq!(talker.screens[&room].present.len(), 2);
-        }
+    talker.read(100).await;
+    assert_eq!((talker.unanswered.len(), talker.refused), (0, 0));
+    deaf.read(3_000).await;
+    for room in (0..200).map(room) {
+        assert_eq!(deaf.screens[&room].messages, archive(&servers, &room).await);
+        assert_eq!(talker.screens[&room].present.len(), 2);
     }
 }

@@ -2,7 +2,7 @@
 
 use cluster::NodeId;
 
-use super::{SETTLED, assert_all, bodies, pause, resume_or_bind, scene, send, sessions};
+use crate::nodes::{SETTLED, assert_all, bodies, pause, resume_or_bind, scene, send, sessions};
 
 /// The link delivers the session after a delay, either before or after the resumption has timed
 /// out.

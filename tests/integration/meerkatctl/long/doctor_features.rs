@@ -348,51 +348,47 @@ fn nat_without_hairpinning_has_only_warnings() {
     }
 }
 
-mod long {
-    use super::*;
+#[test]
+fn a_url_that_leads_to_a_web_site_fails() {
+    let url = |status| format!("http://xmpp.example.test:{}", web_site(status));
+    let pages = url(200);
+    let uploads = url(403);
+    let (code, report) = Deployment::complete()
+        .set("MEERKAT__GENERAL__HTTP_URL", &pages)
+        .set("MEERKAT__MODULES__UPLOAD__BASE_URL", &uploads)
+        .diagnose();
+    assert_eq!(code, 1);
+    expect(
+        &report,
+        "invitations example.test",
+        &format!("failed {pages} leads to another web server"),
+    );
+    expect(
+        &report,
+        "invitations example.test",
+        &format!("warning {pages} has no TLS"),
+    );
+    expect(
+        &report,
+        "uploads example.test",
+        &format!("warning {uploads} refuses requests from this machine"),
+    );
+}
 
-    #[test]
-    fn a_url_that_leads_to_a_web_site_fails() {
-        let url = |status| format!("http://xmpp.example.test:{}", web_site(status));
-        let pages = url(200);
-        let uploads = url(403);
-        let (code, report) = Deployment::complete()
-            .set("MEERKAT__GENERAL__HTTP_URL", &pages)
-            .set("MEERKAT__MODULES__UPLOAD__BASE_URL", &uploads)
-            .diagnose();
-        assert_eq!(code, 1);
-        expect(
-            &report,
-            "invitations example.test",
-            &format!("failed {pages} leads to another web server"),
-        );
-        expect(
-            &report,
-            "invitations example.test",
-            &format!("warning {pages} has no TLS"),
-        );
-        expect(
-            &report,
-            "uploads example.test",
-            &format!("warning {uploads} refuses requests from this machine"),
-        );
-    }
-
-    #[test]
-    fn a_url_that_leads_to_another_meerkat_fails() {
-        let port = free_port();
-        let _other =
-            ProcessServer::start_with(&[("MEERKAT__LISTEN__HTTP__0__PORT", &port.to_string())]);
-        let url = format!("http://xmpp.example.test:{port}");
-        let (code, report) = Deployment::complete()
-            .set("MEERKAT__MODULES__UPLOAD__BASE_URL", &url)
-            .diagnose();
-        assert_eq!(code, 1);
-        expect(
-            &report,
-            "uploads example.test",
-            &format!("failed {url} leads to a different Meerkat server"),
-        );
-        expect(&report, "invitations example.test", "reaches this server");
-    }
+#[test]
+fn a_url_that_leads_to_another_meerkat_fails() {
+    let port = free_port();
+    let _other =
+        ProcessServer::start_with(&[("MEERKAT__LISTEN__HTTP__0__PORT", &port.to_string())]);
+    let url = format!("http://xmpp.example.test:{port}");
+    let (code, report) = Deployment::complete()
+        .set("MEERKAT__MODULES__UPLOAD__BASE_URL", &url)
+        .diagnose();
+    assert_eq!(code, 1);
+    expect(
+        &report,
+        "uploads example.test",
+        &format!("failed {url} leads to a different Meerkat server"),
+    );
+    expect(&report, "invitations example.test", "reaches this server");
 }

@@ -5,7 +5,7 @@
 use meerkat_storage::{RosterItem, SmallTableWrite, Write};
 use xmpp_core::Jid;
 
-use super::{Client, Servers, bare, pause};
+use crate::nodes::{Client, Servers, bare, pause};
 
 const CARBONS: &str = "<iq type='set' id='c'><enable xmlns='urn:xmpp:carbons:2'/></iq>";
 const LISTS: &str = "<iq type='get' id='l'><query xmlns='jabber:iq:roster'/></iq><iq type='get' id='b'><blocklist xmlns='urn:xmpp:blocking'/></iq>";
@@ -229,17 +229,50 @@ async fn transfer_keeps_directed_presence_and_reactivates_an_inactive_client() {
     assert_eq!(ends(&told, "juliet@localhost/balcony"), 1, "{told:?}");
 }
 
-mod long {
-    use super::*;
+/// The contact is on a third node, or on the session's previous node.
+#[tokio::test(start_paused = true)]
+async fn transferred_session_gets_unavailable_presence_when_a_contacts_node_fails() {
+    for romeos in [0, 2] {
+        let servers = Servers::new(5).await;
+        servers.befriend().await;
+        let (_romeo, _) = servers.log_in(romeos, "romeo", "orchard").await;
+        let (mut juliet, id) = servers.log_in(0, "juliet", "balcony").await;
+        assert!(
+            received(&mut juliet)
+                .await
+                .concat()
+                .contains("romeo@localhost/orchard")
+        );
+        let mut juliet = moved(&servers, 1, juliet, &id).await;
+        assert_eq!(received(&mut juliet).await.len(), 0);
+        servers.kill(romeos).await;
+        pause(FAILURE_DETECTED).await;
+        let told = received(&mut juliet).await;
+        assert_eq!(
+            (told.len(), ends(&told, "romeo@localhost/orchard")),
+            (1, 1),
+            "{romeos}: {told:?}"
+        );
+    }
+}
 
-    /// The contact is on a third node, or on the session's previous node.
-    #[tokio::test(start_paused = true)]
-    async fn transferred_session_gets_unavailable_presence_when_a_contacts_node_fails() {
-        for romeos in [0, 2] {
+/// The directed presence comes from a third node, from the session's previous node, or from its new
+/// node.
+#[tokio::test(start_paused = true)]
+async fn transferred_session_gets_unavailable_presence_from_a_directed_presence_sender() {
+    for romeos in [0, 1, 2] {
+        for dies in [false, true] {
+            if dies && romeos == 1 {
+                continue;
+            }
             let servers = Servers::new(5).await;
-            servers.befriend().await;
-            let (_romeo, _) = servers.log_in(romeos, "romeo", "orchard").await;
+            let (romeo, _) = servers.log_in(romeos, "romeo", "orchard").await;
             let (mut juliet, id) = servers.log_in(0, "juliet", "balcony").await;
+            received(&mut juliet).await;
+            romeo
+                .send("<presence to='juliet@localhost/balcony'/>")
+                .await;
+            pause(50).await;
             assert!(
                 received(&mut juliet)
                     .await
@@ -247,55 +280,18 @@ mod long {
                     .contains("romeo@localhost/orchard")
             );
             let mut juliet = moved(&servers, 1, juliet, &id).await;
-            assert_eq!(received(&mut juliet).await.len(), 0);
-            servers.kill(romeos).await;
+            if dies {
+                servers.kill(romeos).await
+            } else {
+                romeo.send("</stream:stream>").await;
+            }
             pause(FAILURE_DETECTED).await;
             let told = received(&mut juliet).await;
             assert_eq!(
                 (told.len(), ends(&told, "romeo@localhost/orchard")),
                 (1, 1),
-                "{romeos}: {told:?}"
+                "{romeos} {dies}: {told:?}"
             );
-        }
-    }
-
-    /// The directed presence comes from a third node, from the session's previous node, or from its new
-    /// node.
-    #[tokio::test(start_paused = true)]
-    async fn transferred_session_gets_unavailable_presence_from_a_directed_presence_sender() {
-        for romeos in [0, 1, 2] {
-            for dies in [false, true] {
-                if dies && romeos == 1 {
-                    continue;
-                }
-                let servers = Servers::new(5).await;
-                let (romeo, _) = servers.log_in(romeos, "romeo", "orchard").await;
-                let (mut juliet, id) = servers.log_in(0, "juliet", "balcony").await;
-                received(&mut juliet).await;
-                romeo
-                    .send("<presence to='juliet@localhost/balcony'/>")
-                    .await;
-                pause(50).await;
-                assert!(
-                    received(&mut juliet)
-                        .await
-                        .concat()
-                        .contains("romeo@localhost/orchard")
-                );
-                let mut juliet = moved(&servers, 1, juliet, &id).await;
-                if dies {
-                    servers.kill(romeos).await
-                } else {
-                    romeo.send("</stream:stream>").await;
-                }
-                pause(FAILURE_DETECTED).await;
-                let told = received(&mut juliet).await;
-                assert_eq!(
-                    (told.len(), ends(&told, "romeo@localhost/orchard")),
-                    (1, 1),
-                    "{romeos} {dies}: {told:?}"
-                );
-            }
         }
     }
 }

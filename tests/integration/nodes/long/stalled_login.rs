@@ -6,7 +6,7 @@ use std::time::Duration;
 use cluster::NodeId;
 use meerkat_storage::StoreError;
 
-use super::{Client, Servers, bodies, pause, send};
+use crate::nodes::{Client, Servers, bodies, pause, send};
 
 const PROMISED_MILLIS: u64 = 10_000;
 const ROSTER: &str = "<iq type='get' id='q'><query xmlns='jabber:iq:roster'/></iq>";

@@ -1,0 +1,4 @@
+//! The tests that only the long form runs.
+
+mod deletion;
+mod races;
