@@ -10,9 +10,9 @@ from clients import Correspondent, befriend, client
 from servers import Ejabberd, Meerkat, Postgres, Prosody, meerkats
 
 
-async def under_load(ours, theirs, fault):
+async def under_load(ours, theirs, fault, there=None):
     """Gives the accounts of both directions. Other servers keep nothing for a peer, and what they lose is theirs."""
-    here, there = await Correspondent(ours).start(), await Correspondent(theirs).start()
+    here, there = await Correspondent(ours).start(), there or await Correspondent(theirs).start()
     writers = asyncio.gather(here.write(there.jid), there.write(here.jid))
     lab.CLEANUP.get().callback(writers.cancel)
 
@@ -74,7 +74,20 @@ async def links_are_cut_for_a_minute():
 
 @long
 async def their_server_is_killed():
-    return await with_each_peer(lambda ours, theirs: under_load(ours, theirs, restarts(theirs)))
+    async def play(ours, theirs):
+        there = await Correspondent(theirs).start()
+
+        async def drains_and_restarts(flows):
+            # ejabberd confirms a message while it is still in the mailbox of the recipient's process, and a kill loses it.
+            with lab.cut([theirs]):
+                before = len(there.acknowledged)
+                await lab.until(lambda: len(there.acknowledged) > before + 25, "replies that follow the last messages")
+                await theirs.stop()
+            await theirs.start()
+            await flows()
+
+        return await under_load(ours, theirs, drains_and_restarts if isinstance(theirs, Ejabberd) else restarts(theirs), there)
+    return await with_each_peer(play)
 
 
 @long
