@@ -3,6 +3,7 @@ import os
 import re
 import select
 import subprocess
+import termios
 from contextlib import contextmanager, suppress
 
 import pytest
@@ -11,8 +12,8 @@ from moving.target import IMPORT_TIMEOUT
 
 pytestmark = pytest.mark.long
 
-UNWRAPPED_LINE = re.compile(r"\r\x1b\[\?7l(.*?)\x1b\[K\x1b\[\?7h")
-ERASE = "\r\x1b[K"
+COLUMNS = 80
+ERASE = "\r\x1b[2K"
 
 
 @contextmanager
@@ -20,8 +21,10 @@ def import_on_terminal(target, folder):
     """Yields the terminal of a final pass, which must succeed."""
     source = write_export(folder / "old.xml", user("romeo", archive(*map(archived, range(300)))))
     screen, device = os.openpty()
+    termios.tcsetwinsize(device, (24, COLUMNS))
     command = target.import_command("xep-0227", source, "--finish")
-    with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=device) as process, open(screen, "rb", 0) as terminal:
+    with (subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=device, env=os.environ | {"TERM": "xterm"}) as process,
+          open(screen, "rb", 0) as terminal):
         os.close(device)
         try:
             yield terminal
@@ -46,12 +49,12 @@ def test_steps_share_one_line_that_is_erased(new_target, tmp_path):
         output = "".join(iter(lambda: read(terminal), ""))
     output, database = output.split("Target: ")
     assert database.endswith("meerkat.db\r\n")
-    lines = UNWRAPPED_LINE.findall(output)
-    assert (lines[0], lines[-1]) == ("opening the sources ...", "verifying the database ...")
+    lines = [line for line in output.split(ERASE) if line]
+    assert (lines[0].rstrip(), lines[-1].rstrip()) == ("opening the sources ...", "verifying the database ...")
     bars = re.findall(r"\] +0 %  ([a-z ]+)", output)
-    assert bars[:3] == ["accounts and rooms", "archived messages", "sorted message batches"]
-    assert max(map(len, lines)) < 80
-    assert output.endswith(ERASE) and not UNWRAPPED_LINE.sub("", output).replace(ERASE, "")
+    assert list(dict.fromkeys(bars))[:3] == ["accounts and rooms", "archived messages", "sorted message batches"]
+    assert all(line.isprintable() and len(line) <= COLUMNS for line in lines), lines
+    assert output.endswith(ERASE)
 
 
 def test_pass_survives_the_loss_of_its_terminal(new_target, tmp_path):
